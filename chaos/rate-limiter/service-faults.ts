@@ -33,7 +33,8 @@ export const wrongLimit = limiterFault<null>({
   },
 });
 
-const SOME = 16;
+/** Calls at once to each node: Redis has time for so many beside those of the clients. */
+const SOME = 2;
 
 /** A full cache keeps what holds longest: refusals for a day. */
 export const cacheBroken = limiterFault<null>({
@@ -43,7 +44,11 @@ export const cacheBroken = limiterFault<null>({
   targets: 'service',
   rightEnd: { kind: 'repaired', cause: 'cache-broken' },
   plan: () => WHOLE(null),
-  inflict: (lab) => Promise.all(limitersOf(lab).map((node) => fillCache(node.address))),
+  async inflict(lab) {
+    // Nearly full they still work. The last entries are quickly made, so that all break at the same moment.
+    for (const free of [3 * SOME, 0])
+      await Promise.all(limitersOf(lab).map((node) => fillCache(node.address, { free })));
+  },
   async look(lab) {
     const said = await Promise.all(limitersOf(lab).map(askLimiter));
     const full = said.flatMap((status) =>
@@ -56,15 +61,16 @@ export const cacheBroken = limiterFault<null>({
 
 const limitersOf = (lab: LimiterLab) => ofRole(lab.topology().nodes, 'limiter').filter(({ isSpare }) => !isSpare);
 
-/** The busier Redis gets, the more of these calls fail, so it is gone on with until the node says that it is full. */
-async function fillCache(address: string): Promise<void> {
+/** The busier Redis gets, the more of these calls fail, so it is gone on with until the node says that no more is `free`. */
+async function fillCache(address: string, { free }: { readonly free: number }): Promise<void> {
   for (let from = 0; ; from += SOME) {
     const status = (await (await fetch(`http://${address}/status`)).json()) as {
       cache: Record<'entries' | 'capacity', number>;
     };
-    if (status.cache.entries >= status.cache.capacity) return;
-    const keys = Array.from({ length: SOME }, (_, index) => `blocked:${from + index}`);
+    const keys = Array.from({ length: SOME }, (_, index) => `blocked:${free}-${from + index}`);
     await Promise.all(keys.map((key) => post(address, `/decide?key=${key}`)));
+    // Counted before these calls: one of the entries may have been a refusal for a second, which they have pushed out.
+    if (status.cache.entries >= status.cache.capacity - free) return;
   }
 }
 

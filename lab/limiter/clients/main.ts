@@ -52,8 +52,9 @@ function startTenant(tenant: Tenant) {
   return () => ({ key, ...lately.sums() });
 }
 
-const TICK_MS = 20;
-const MOST_OVERDUE_MS = 100;
+/** Calls go out in bunches: to wake a process for each takes twice the processor time. */
+const TICK_MS = 100;
+const MOST_OVERDUE_MS = 2 * TICK_MS;
 
 /** A flood is over by itself. */
 const FLOOD_MS = 10_000;
@@ -67,7 +68,7 @@ function callOften(perSecond: () => number, call: () => Promise<void>): void {
   const beginDue = () => {
     for (dueAt = Math.max(dueAt, now() - MOST_OVERDUE_MS); dueAt <= now(); dueAt += 1_000 / perSecond()) void call();
   };
-  setInterval(beginDue, Math.min(TICK_MS, 1_000 / perSecond()));
+  setInterval(beginDue, TICK_MS);
 }
 
 endWithLabd();

@@ -2,6 +2,8 @@
 export interface RefusalCache {
   /** How long this key is still refused; 0: nobody knows, ask. */
   refusedForMs(key: string): number;
+  /** It has a refusal of this key, be it one that is over. */
+  has(key: string): boolean;
   keep(key: string, forMs: number): void;
   clear(): void;
   size(): number;
@@ -25,6 +27,7 @@ export function createRefusalCache({
   const isOverFirst = (a: string, b: string) => (leftMs(b) < leftMs(a) ? b : a);
   return {
     refusedForMs: leftMs,
+    has: (key) => until.has(key),
     keep(key, forMs) {
       until.set(key, now() + forMs);
       if (until.size > capacity) until.delete([...until.keys()].reduce(isOverFirst));

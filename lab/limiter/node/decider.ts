@@ -22,11 +22,24 @@ export interface DeciderDeps {
   readonly clock: () => number;
 }
 
-/** Decides from the cache where it can, else by the window in Redis. */
+/**
+ * Decides from the cache where it can, else by the window in Redis. When a refusal is over, one call asks and the others of its key wait
+ * for that: all at once would make Redis late, and a late refusal is over before it is kept.
+ */
 export function createDecider({ live, store, cache, counts, clock }: DeciderDeps) {
+  const renewals = new Map<string, Promise<Decision>>();
+
   async function decide(key: string): Promise<Decision> {
+    while (renewals.has(key)) await renewals.get(key);
     const keptMs = cache.refusedForMs(key);
     if (keptMs > 0) return { kind: 'refused', retryMs: keptMs };
+    if (!cache.has(key)) return ask(key);
+    const renewal = ask(key).finally(() => renewals.delete(key));
+    renewals.set(key, renewal);
+    return renewal;
+  }
+
+  async function ask(key: string): Promise<Decision> {
     const { window, limits } = live();
     const { limit, windowMs } = limitOf(limits, key);
     const askedAt = clock();
