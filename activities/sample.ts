@@ -20,7 +20,7 @@ export function createSample({ rooms, now }: SampleDeps): Pick<LookActivities, '
     async sample({ ticket, subject, cause, concern = EVERYTHING }): Promise<ProofSample> {
       const room = roomOf(rooms, actsOn({ ticket, subject }));
       const at = instant(now());
-      const picture = await room.eyes.observe('placement', cancellation());
+      const picture = await room.eyes.observe('placement', cancellation(), cause);
       const all = brokenIn(room.subject, picture, at).filter((one) => speaksAgainst(room, concern, one));
       const { broken, wanted } = asWanted(room, picture, all);
       const unknown = gapsIn(room.subject, picture);

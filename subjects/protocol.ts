@@ -131,8 +131,12 @@ export type Tier = 'vitals' | 'placement';
 
 /** The effectful half of a subject. */
 export interface SubjectEyes<P> {
-  /** Never throws for a silent cluster: gaps are part of the picture. */
-  observe(tier: Tier, signal?: AbortSignal): Promise<P>;
+  /**
+   * Never throws for a silent cluster: gaps are part of the picture.
+   *
+   * @param proving - it is a sample of the proof that this cause is gone: hosts that can tell nothing of that need not be asked
+   */
+  observe(tier: Tier, signal?: AbortSignal, proving?: Cause): Promise<P>;
   /** Carries out a read-only or ruled HTTP call; the endpoint comes from the inventory. */
   http(call: Extract<Call, { kind: 'http' }>, signal?: AbortSignal): Promise<HttpAnswer>;
   close(): Promise<void>;

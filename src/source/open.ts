@@ -50,9 +50,9 @@ const noHost = (name: string): Host => ({
 
 const seeing =
   ({ subject, eyes }: OpenSubject, deploys: DeployWatch): SubjectEyes<unknown>['observe'] =>
-  async (tier, signal) => {
+  async (tier, signal, proving) => {
     const [picture] = await Promise.all([
-      eyes.observe(tier, signal),
+      eyes.observe(tier, signal, proving),
       deploys.ask(tier === 'placement' ? 'now' : 'usual'),
     ]);
     return { ...(picture as object), deployed: await deploys.note(isWell(subject, picture)) };

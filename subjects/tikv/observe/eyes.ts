@@ -1,3 +1,4 @@
+import type { Cause } from '../../../src/domain/cause.js';
 import { instant } from '../../../src/domain/ids.js';
 import { factOf, gap, mapReading, type Reading, type Seen } from '../../../src/domain/reading.js';
 import { busyWords, isTooSlowFor, type SlowdownWatch, startSlowdownWatch } from '../../../src/host/slowdown.js';
@@ -21,6 +22,7 @@ import type { PdReader } from './pd-readings.js';
 import { nameStores, type StoreNames } from './pd-stores.js';
 import { placementOf } from './placement.js';
 import { EVERY_PORT_IS_OPEN, type PortMemory } from './port-memory.js';
+import { unitsForProof } from './proof-units.js';
 import { startStallWatch } from './stall-watch.js';
 import { lookAtPorts, storesOf } from './store-looks.js';
 import { createTrendWatch } from './trend-watch.js';
@@ -28,10 +30,10 @@ import { createTrendWatch } from './trend-watch.js';
 export interface TikvEyesOptions {
   readonly inventory: TikvInventory;
   readonly profile: Profile;
-  /** The word of the hosts on all nodes. `tier`: of the picture that it is for. */
-  readonly askHosts: (tier: Tier, signal?: AbortSignal) => Promise<StatusOf>;
+  /** The word of the hosts on the nodes of these `units`, else on all. `tier`: of the picture that it is for. */
+  readonly askHosts: (tier: Tier, signal?: AbortSignal, units?: readonly Service[]) => Promise<StatusOf>;
   /** What stands in the way on the hosts, for tickets; see `TikvPicture.hosts`. Absent: they are not asked. */
-  readonly lookOnHosts?: (signal?: AbortSignal) => Promise<TikvPicture['hosts']>;
+  readonly lookOnHosts?: (units: readonly Service[], signal?: AbortSignal) => Promise<TikvPicture['hosts']>;
   /** What runs the nodes; see `TikvPicture.units`. */
   readonly units?: readonly Service[];
   /** Works on its own; its owner starts and closes it. */
@@ -94,18 +96,21 @@ export function createTikvEyes(options: TikvEyesOptions): SubjectEyes<TikvPictur
   const lookAtMembers = async (tier: Tier, signal?: AbortSignal) =>
     askPdForOthers(reader, await Promise.all(memberLooks.map((look) => look(tier, signal))), signal);
 
-  async function observe(tier: Tier, signal?: AbortSignal): Promise<TikvPicture> {
+  let answering: ReadonlySet<string> = new Set();
+
+  async function observe(tier: Tier, signal?: AbortSignal, proving?: Cause): Promise<TikvPicture> {
+    const few = proving && units && unitsForProof(proving, { units, inventory, answering });
     const at = instant(clock());
     const startedAt = performance.now();
     const [witnessOf, members, told, met, hosts] = await Promise.all([
-      askHosts(tier, signal),
+      askHosts(tier, signal, few?.processes ?? units),
       lookAtMembers(tier, signal),
       lookAtPd(tier, signal),
       lookAtPorts(
         { inventory, requestMs, clock, access, ports, goodForMs: tier === 'vitals' ? gently?.portsMs : 0 },
         signal,
       ),
-      tier === 'placement' ? lookOnHosts?.(signal) : undefined,
+      tier === 'placement' ? lookOnHosts?.(few?.hosts ?? units ?? [], signal) : undefined,
     ]);
     const { listed, stores, regions, scheduling, held } = told;
     const entries = mapReading(stores, (list) => list.stores);
@@ -119,6 +124,8 @@ export function createTikvEyes(options: TikvEyesOptions): SubjectEyes<TikvPictur
       ...(clients && { clients: clients.reading() }),
       scheduling,
     };
+    const nodes = [...seen.pd, ...seen.stores];
+    answering = new Set(nodes.flatMap(({ name, reach }) => (factOf(reach)?.kind === 'answers' ? [name] : [])));
     const slower = slowdown.worst();
     const busy = isTooSlowFor(profile.name, slower) ? busyWords(slower) : undefined;
     const vitals = withoutOwnStall(seen, { lostMs: stalls.lostSince(startedAt), requestMs, busy });

@@ -67,9 +67,9 @@ export function createFleetEyes(options: FleetEyesOptions): FleetEyes {
   return {
     inventory: () => found.inventory,
     last: () => last,
-    async observe(tier, signal) {
+    async observe(tier, signal, proving) {
       await lookAround();
-      const picture = await eyes.observe(tier, signal);
+      const picture = await eyes.observe(tier, signal, proving);
       last = picture;
       isStrange = found.clusterId === null || differs(picture, found.inventory);
       return picture;

@@ -1,4 +1,4 @@
-import type { Profile } from '../profiles.js';
+import { PROFILES, type Profile } from '../profiles.js';
 
 /** How a cluster is looked at that others live from: little is asked of its PD, whatever state it is in. */
 export interface Gentleness {
@@ -48,7 +48,8 @@ export function gentlenessOf(
   { members, stores = 0, clusters = 1, endpoints }: GroupSize,
 ): Gentleness {
   const perSecond = Math.min(PD_REQUESTS_PER_SECOND, REQUESTS_PER_SECOND / clusters);
-  const left = (SHARE * perSecond * sampleMs) / 1_000 - quickRequests(members);
+  // A faster profile asks the same in each sample: its cluster lives faster, too.
+  const left = (SHARE * perSecond * PROFILES.real.watch.sampleMs) / 1_000 - quickRequests(members);
   const samples = left <= 0 ? Number.POSITIVE_INFINITY : Math.ceil(slowRequests(members) / left);
   // Half a sample less: a sample that comes a moment early is the one that was meant.
   const everyMs = Math.min(LONGEST_MS, (samples - 0.5) * sampleMs);

@@ -1,6 +1,6 @@
 import { gap, type Reading } from '../../../src/domain/reading.js';
 import type { ProcessStatus } from '../../processes/status.js';
-import { troubleOfClients } from '../picture/clients.js';
+import { isFailing, troubleOfClients } from '../picture/clients.js';
 import type { Clients, Vitals } from '../picture.js';
 
 /** Lost time from this share of the deadline on makes silence worthless as a sign. */
@@ -53,8 +53,9 @@ export function withoutOwnStall<T extends Seen>(vitals: T, { lostMs, requestMs, 
   };
 }
 
+/** A store that was just started leads nothing and serves nobody, which is no trouble. */
 const isAnyTroubled = (clients: Clients): boolean =>
-  Object.values(clients).some((served) => troubleOfClients(served) !== 'ok');
+  Object.values(clients).some((served) => isFailing(served.now) || (troubleOfClients(served) ?? 'ok') !== 'ok');
 
 /** Frozen or ended, by the word of its host: no load explains that. */
 const isDown = (witness: Reading<ProcessStatus>): boolean => witness.known && witness.value.state !== 'running';

@@ -79,21 +79,25 @@ async function openEyes(
   const openOn: FleetEyesOptions['openEyes'] = (inventory, ports) => {
     const told = () =>
       clients?.reading((address) => inventory.stores.find((one) => one.address === address)?.name ?? null);
+    const units = unitsOf(inventory, known);
     return createTikvEyes({
       inventory,
       profile,
-      units: unitsOf(inventory, known),
-      askHosts: (tier, signal) =>
+      units,
+      askHosts: (tier, signal, services = []) =>
         lookAtProcesses({
-          manager: servicesManager(() => (tier === 'placement' ? unitsOf(inventory, known) : [])),
+          manager: servicesManager(() => (tier === 'placement' ? services : [])),
           ...reached,
-          otherwise: tier === 'placement' || hosts.size === 0 ? hostless : ONLY_FOR_TICKETS,
+          otherwise:
+            (tier === 'placement' && services.length === units.length) || hosts.size === 0
+              ? hostless
+              : ONLY_FOR_TICKETS,
           signal,
         }),
       probe: { reading: () => told()?.probe ?? { ...silent, observedAt: instant(now()) } },
       ...(clients && { clients: { reading: () => told()?.clients ?? silent } }),
-      lookOnHosts: (signal) =>
-        lookAtHostStates({ ...reached, services: unitsOf(inventory, known), programs: PROGRAMS, refused, signal }),
+      lookOnHosts: (services, signal) =>
+        lookAtHostStates({ ...reached, services, programs: PROGRAMS, refused, signal }),
       ...(sharesMachine && { isBeside: true }),
       isAsked,
       clock: now,
@@ -128,9 +132,9 @@ const ONLY_FOR_TICKETS = `${NOT_AVAILABLE}hosts are asked for tickets only`;
 /** With access that is renewed, and without questions that are too heavy for a cluster at work. */
 const careful = (eyes: FleetEyes, access: Renewed<HttpAccess>): SubjectEyes<TikvPicture> => ({
   ...eyes,
-  async observe(tier, signal) {
+  async observe(tier, signal, proving) {
     await access.refresh();
-    return eyes.observe(tier, signal);
+    return eyes.observe(tier, signal, proving);
   },
   http: (call, signal) => (isHeavy(call, eyes.last()) ? Promise.resolve(TOO_HEAVY) : eyes.http(call, signal)),
 });

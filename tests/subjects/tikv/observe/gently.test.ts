@@ -98,6 +98,11 @@ describe('a cluster that others live from', () => {
     expect([portsMs(3, 1), portsMs(3, 200), portsMs(3, 500), portsMs(300, 1)]).toEqual([0, 0, 2, 5]);
   });
 
+  it('is asked for its orders in every second sample, whatever the profile', () => {
+    const everyMs = (name: 'real' | 'fast') => gentlenessOf(PROFILES[name], { members: 3, endpoints: [] }).everyMs;
+    expect([everyMs('real'), everyMs('fast')]).toEqual([7_500, 1_500]);
+  });
+
   it('is known as well as a lab, with the time of each answer', async () => {
     const { eyes, pd, samples } = await watched();
     const first = await samples(1);
