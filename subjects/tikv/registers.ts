@@ -11,7 +11,8 @@ export interface Registers {
   close(): void;
 }
 
-const TICK_MS = 10;
+/** Requests go out in bunches: to wake every store for each takes twice the processor time. */
+const TICK_MS = 500;
 const MOST_UNDER_WAY = 200;
 const READ_TRIES = 5;
 
@@ -44,8 +45,10 @@ export function useRegisters(registers: Registers, demand: Demand): LabClients {
     for (; started < due; started += 1) {
       window.asked += 1;
       const place = places[demand === 'hot-key' && started % 4 > 0 ? 0 : started % places.length];
+      // Each place is written in one round and read in the next.
+      const isRead = Math.floor(started / places.length) % 2 === 1;
       if (!place || underWay.size >= MOST_UNDER_WAY) window.failed += 1;
-      else follow(place.isWriting || started % 2 === 1 ? read(place) : write(place));
+      else follow(place.isWriting || isRead ? read(place) : write(place));
     }
   }
 
