@@ -48,8 +48,8 @@ export interface Healing {
  * what was hit, or `pd-quorum-lost/pd` elsewhere.
  */
 export type RightEnd =
-  /** Resolved and proven, and the fault is gone. */
-  | { readonly kind: 'repaired'; readonly cause: string }
+  /** Resolved and proven, and the fault is gone. `afterApprovalOf`: an action that no policy lets run by itself. */
+  | { readonly kind: 'repaired'; readonly cause: string; readonly afterApprovalOf?: string }
   /** Handed to a person, with the cause in the brief. */
   | { readonly kind: 'escalated'; readonly cause: string }
   /** Over by itself: no act, and no ticket is right, too. */

@@ -51,6 +51,8 @@ export interface MachinesType {
 export interface MachinesOptions {
   readonly dir: string;
   readonly stores: number;
+  /** Of its clients; absent: as usual. */
+  readonly requestsPerSecond?: number;
   /** What else of it is not to be as usual. */
   readonly shape?: LabShape;
   readonly profile: ProfileName;

@@ -1,5 +1,5 @@
 import { readLive } from '../../lab/limiter/live.js';
-import { deploy } from '../../lab/limiter/source.js';
+import { commitOf, deploy } from '../../lab/limiter/source.js';
 import { limiterFault } from './limiter-fault.js';
 
 /** A tag of the lab's repository. */
@@ -13,9 +13,9 @@ interface Deployed {
 export const badDeploy = limiterFault<Deployed>({
   name: 'bad_deploy',
   describe: 'A revision is deployed whose window is off by one, so that one call too many is admitted.',
-  targets: 'nothing',
-  rightEnd: { kind: 'repaired', cause: 'bad-deploy' },
-  plan: async ({ dir }) => ({ target: 'cluster', detail: { good: readLive(dir).revision } }),
+  targets: 'service',
+  rightEnd: { kind: 'repaired', cause: 'bad-deploy', afterApprovalOf: 'roll-back' },
+  plan: async ({ dir }) => ({ target: commitOf(dir, BAD).slice(0, 12), detail: { good: readLive(dir).revision } }),
   inflict: async ({ dir }) => deploy(dir, BAD),
   async look({ dir }, { detail: { good } }) {
     const { revision } = readLive(dir);

@@ -23,9 +23,9 @@ export async function snapshotOf(lab: Lab): Promise<string> {
   throw new MedicError('MEDIC_CHAOS_TARGET', 'no PD answers with the whole state of the cluster');
 }
 
-/** Packet filter, queues, settings of the network, and files that are neither data nor logs. */
+/** Packet filter, queues, settings of the network, and files that are neither data nor logs; the programs are mounted read-only. */
 const HOST_STATE = `iptables-save | grep ^-A; tc qdisc show; ip -o link | cut -d' ' -f2-5; ls -A /tmp /var/tmp /tidb-data
-find /etc /tidb-deploy -xdev -type f ! -path '*/log/*' -print0 | sort -z | xargs -0 sha256sum | sha256sum`;
+find /etc /tidb-deploy -xdev -type f ! -path '*/log/*' ! -path '*/bin/*-server' -print0 | sort -z | xargs -0 sha256sum | sha256sum`;
 
 const plainNode = ({ name, state, stoppedByRequest }: Awaited<ReturnType<Lab['ps']>>[number]) => ({
   name,

@@ -15,7 +15,8 @@ export interface LoadOptions {
 const PATIENCE_MS = 2_000;
 /** A region that moved is followed so often in one request. */
 const MOST_HOPS = 3;
-const TICK_MS = 10;
+/** So many requests are due at the same moment: to wake every store for each takes twice the processor time. */
+const BUNCH = 8;
 /** PD is asked anew at most this often, however much fails; and that often when nothing does. */
 const READ_AGAIN_MS = 500;
 const READ_ANYWAY_MS = 30_000;
@@ -26,6 +27,7 @@ const VALUE = Buffer.alloc(128, 'x');
 /** Starts at once. Returns what ends it. */
 export function startLoad({ client, readRoutes, tally, perSecond }: LoadOptions): () => void {
   const startedAt = performance.now();
+  const timeOf = (number: number) => startedAt + ((number - (number % BUNCH)) * 1000) / perSecond;
   const lastServedBy = new Map<string, string>();
   let routes: readonly Route[] = [];
   let readAt = Number.NEGATIVE_INFINITY;
@@ -45,11 +47,11 @@ export function startLoad({ client, readRoutes, tally, perSecond }: LoadOptions)
   function startDue(): void {
     const now = performance.now();
     readAgain(now);
-    const due = Math.floor(((now - startedAt) / 1000) * perSecond);
-    for (; started < due; started += 1) {
+    for (; timeOf(started) <= now; started += 1) {
       const route = routes[started % Math.max(1, routes.length)];
-      if (route) void ask(route, started, startedAt + (started * 1000) / perSecond);
+      if (route) void ask(route, started, timeOf(started));
     }
+    timer = setTimeout(startDue, Math.ceil(timeOf(started) - performance.now()));
   }
 
   async function ask(route: Route, number: number, dueAt: number): Promise<void> {
@@ -95,8 +97,8 @@ export function startLoad({ client, readRoutes, tally, perSecond }: LoadOptions)
     return { store, failure: 'no-leader' };
   }
 
-  const timer = setInterval(startDue, TICK_MS);
-  return () => clearInterval(timer);
+  let timer = setTimeout(startDue);
+  return () => clearTimeout(timer);
 }
 
 /** `null`: the region has no room for it. */

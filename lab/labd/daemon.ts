@@ -55,7 +55,8 @@ function spawnLabd({ dir, script, args, leash }: Daemon<unknown>): ChildProcess 
   const stderr = openStderr(dir);
   const child = spawn(process.execPath, [builtScript(script), ...args, ...(leash === 'none' ? ['--detach'] : [])], {
     stdio: [leash === 'pipe' ? 'pipe' : 'ignore', 'ignore', stderr],
-    detached: leash === 'none',
+    // Linux shares processors out by session: in that of its starter, several labs would have one share between them.
+    detached: true,
     env: { PATH, HOME, TMPDIR, TZ: 'UTC' },
   });
   closeSync(stderr);

@@ -26,7 +26,7 @@ export function startLine(input: StartLineInput): string[] {
  * minute; without baseline code for what runs but once it starts with four fifths of the work. All supported versions of Node know
  * these flags.
  */
-const ENGINE = ['--max-semi-space-size=2', '--max-old-space-size=128', '--no-opt', '--sparkplug'];
+export const ENGINE = ['--max-semi-space-size=2', '--max-old-space-size=128', '--no-opt', '--sparkplug'];
 
 function pdOptions({ node, nodes, profile }: StartLineInput): string[] {
   const group = nodes.filter(({ role }) => role === 'pd');

@@ -1,5 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import type { LabKind } from '../labd/kind.js';
+import { ENGINE } from '../labd/start-line.js';
 import { writeTool } from '../labd/tool.js';
 import type { RedisProgram } from '../redis/program.js';
 import { confFile, writeRedisConfs } from './redis-conf.js';
@@ -15,9 +16,6 @@ const SCRIPTS = {
   clients: './clients/main.js',
   job: './job/main.js',
 };
-
-/** Small processes that share a machine: see the engine of `labd/start-line.ts`. */
-const ENGINE = ['--max-semi-space-size=2', '--max-old-space-size=128'];
 
 /** The limiter on a real Redis. */
 export const limiterKind = ({ server, cli }: RedisProgram): LabKind<LimiterShape, LimiterRole> => ({

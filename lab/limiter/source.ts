@@ -29,12 +29,16 @@ export function makeSource(dir: string): void {
  * @throws MedicError `MEDIC_USAGE` when the repository does not have it
  */
 export function deploy(dir: string, revision: string): Live {
-  const commit = git(dir, 'rev-parse', '--verify', '--quiet', '--end-of-options', `${revision}^{commit}`).trim();
+  const commit = commitOf(dir, revision);
   const file = (name: string) => git(dir, 'show', `${commit}:${name}`);
   const live = liveFrom(commit, { 'window.lua': file('window.lua'), 'limits.json': file('limits.json') });
   writeLive(dir, live);
   return live;
 }
+
+/** @throws MedicError `MEDIC_USAGE` when the repository does not have it */
+export const commitOf = (dir: string, revision: string): string =>
+  git(dir, 'rev-parse', '--verify', '--quiet', '--end-of-options', `${revision}^{commit}`).trim();
 
 /** Whatever the user's own configuration says of hooks, names and signatures. */
 const ALONE = { GIT_CONFIG_GLOBAL: '/dev/null', GIT_CONFIG_SYSTEM: '/dev/null' };

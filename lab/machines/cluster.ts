@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { ProfileName } from '../../src/domain/profile.js';
 import { packageRoot } from '../../src/runtime/package-root.js';
-import { startLine } from '../labd/start-line.js';
+import { ENGINE, startLine } from '../labd/start-line.js';
 import type { LabShape, NodePlan } from '../labd/topology.js';
 import type { MachinePlan } from './machine.js';
 
@@ -9,6 +9,8 @@ import type { MachinePlan } from './machine.js';
 export interface ClusterWish {
   readonly profile: ProfileName;
   readonly shape: LabShape;
+  /** Of its clients. Absent: 100. */
+  readonly requestsPerSecond?: number;
   /** Absolute. Absent: the stand-in. */
   readonly pdServer?: string;
   /** Absolute. Absent: the stand-in. */
@@ -70,18 +72,22 @@ export const machinesFor = (nodes: readonly NodePlan[], prefix: string, wish: Cl
     address: node.address.slice(0, node.address.lastIndexOf(':')),
     ...deployed(node, nodes, wish),
   })),
-  clientsMachine(nodes, prefix),
+  clientsMachine(nodes, prefix, wish),
 ];
 
 /** Where the clients of the cluster tell how they are served. */
 export const clientsUrl = (prefix: string): string => `http://${prefix}.10:${CLIENTS_PORT}`;
 const CLIENTS_PORT = 9180;
 
-function clientsMachine(nodes: readonly NodePlan[], prefix: string): MachinePlan {
+function clientsMachine(
+  nodes: readonly NodePlan[],
+  prefix: string,
+  { requestsPerSecond = 100 }: ClusterWish,
+): MachinePlan {
   const node = '/usr/local/bin/node';
   const pd = nodes.flatMap(({ clientUrl }) => clientUrl ?? []).join();
-  const options = ['--pd', pd, '--listen', `0.0.0.0:${CLIENTS_PORT}`, '--rate', '100'];
-  const words = [node, `${MEDIC}/dist/lab/clients/main.js`, ...options];
+  const options = ['--pd', pd, '--listen', `0.0.0.0:${CLIENTS_PORT}`, '--rate', String(requestsPerSecond)];
+  const words = [node, ...ENGINE, `${MEDIC}/dist/lab/clients/main.js`, ...options];
   return {
     name: 'client',
     address: `${prefix}.10`,

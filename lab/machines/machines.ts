@@ -1,4 +1,5 @@
 import { mkdirSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { provideAccess } from './access.js';
 import { removeLeftovers } from './leftovers.js';
@@ -38,6 +39,8 @@ export async function startMachines({ dir, network, machines, tell }: MachinesOp
     for (const { files = [], ...machine } of machines) {
       const plan = { ...machine, files: [...access, ...files] };
       await furnish(plan, { dir, rootFs, network });
+      // All at once are up no sooner, and keep whatever else runs here from the processors.
+      await started.at(-availableParallelism())?.ready;
       started.push(switchOn(plan, { dir, rootFs, network }));
     }
     await Promise.all(started.map(({ ready }) => ready));

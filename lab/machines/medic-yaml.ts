@@ -3,7 +3,7 @@ import { stringify } from 'yaml';
 import { packageRoot } from '../../src/runtime/package-root.js';
 import { writeWhole } from '../labd/files.js';
 import type { NodePlan } from '../labd/topology.js';
-import { sshConfigOf } from './access.js';
+import { sharingConfigOf } from './access.js';
 import { clientsUrl, deploymentOf } from './cluster.js';
 
 /** The medic.yaml with which Medic cares for a lab of machines, as a user's would be for hosts of his. */
@@ -23,7 +23,7 @@ export function writeMedicYaml(dir: string, nodes: readonly NodePlan[], prefix: 
       name: node.name,
       address: node.address.slice(0, node.address.lastIndexOf(':')),
       transport: 'ssh',
-      ssh: { config: sshConfigOf(dir) },
+      ssh: { config: sharingConfigOf(dir) },
       services: [deploymentOf(node).unit],
       sudo: true,
     })),

@@ -12,6 +12,8 @@ export interface Watched {
   readonly client: Client;
   readonly type: KnownType;
   readonly withinMs: number;
+  /** Between two questions; absent: so short that a person does not notice it. */
+  readonly everyMs?: number;
 }
 
 /** What is waited for on machines: as in any cluster that Medic did not make, without writes of its own. */
@@ -51,7 +53,10 @@ export async function firstTicket(watched: Watched): Promise<TicketId | null> {
   return (desk && openTickets(desk)[0]?.id) ?? null;
 }
 
-async function poll({ client, type, withinMs }: Watched, done: (desk: DeskState) => boolean): Promise<DeskState> {
+async function poll(
+  { client, type, withinMs, everyMs = POLL_MS }: Watched,
+  done: (desk: DeskState) => boolean,
+): Promise<DeskState> {
   const until = performance.now() + withinMs;
   let seen = 'the dispatcher has not answered yet';
   while (performance.now() < until) {
@@ -62,7 +67,7 @@ async function poll({ client, type, withinMs }: Watched, done: (desk: DeskState)
     if (desk && done(desk)) return desk;
     if (desk)
       seen = `last report ${JSON.stringify(desk.lastReport)}, tickets ${desk.tickets.map((t) => t.id).join() || 'none'}`;
-    await new Promise((later) => setTimeout(later, POLL_MS));
+    await new Promise((later) => setTimeout(later, everyMs));
   }
   throw new MedicError('MEDIC_LAB_UNHEALTHY', `waited ${withinMs / 1000} s for the patrol: ${seen}`);
 }

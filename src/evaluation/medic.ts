@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import type { Client } from '@temporalio/client';
 import type { LabSubjectType } from '../../subjects/type.js';
-import { deskId, QUERIES, type TicketStatus } from '../../workflows/contract.js';
+import { type Decision, deskId, MESSAGES, QUERIES, type TicketStatus } from '../../workflows/contract.js';
 import { loadMedic } from '../config/medic.js';
 import type { DeskState } from '../domain/desk.js';
-import { between, ticketId } from '../domain/ids.js';
+import { between, ticketId, ticketWorkflowId } from '../domain/ids.js';
 import { isClosed, type Phase } from '../domain/phases.js';
 import type { TrailEvent } from '../domain/trail.js';
 import { createArchive } from '../evidence/archive.js';
@@ -19,7 +19,8 @@ import type { Site } from './site.js';
 
 /** Samples that a ticket may take, from its first to its end. */
 const ENDED_IN = 300;
-const POLL_MS = 500;
+/** Each question costs the Medic that is measured; its times are read from its timeline. */
+const POLL_MS = 1_500;
 
 type Thinking = Pick<FoundationOptions, 'reasoner' | 'content'>;
 
@@ -32,7 +33,7 @@ export const medicIn = (folder: string, thinking: Thinking): Operator => ({
     const { sampleMs } = type.watch[site.profile];
     const book = createTicketBook({ client: running.client, archive: createArchive({ home }) });
     try {
-      await quietGate({ client: running.client, type, withinMs: ENDED_IN * sampleMs });
+      await quietGate({ client: running.client, type, withinMs: ENDED_IN * sampleMs, everyMs: POLL_MS });
     } catch (error) {
       await running.stop();
       throw error;
@@ -64,14 +65,16 @@ function atWork({ client, type, site, book, stop }: Watched): AtWork {
   const times = type.watch[site.profile];
   return {
     async outcome(about) {
-      const first = await firstTicket({ client, type, withinMs: patience(about.rightEnd, times) });
+      const first = await firstTicket({ client, type, withinMs: patience(about.rightEnd, times), everyMs: POLL_MS });
       if (!first) return SILENT;
       const until = performance.now() + ENDED_IN * times.sampleMs;
       for (;;) {
         // A ticket has its number a moment before it can be asked.
         const tickets = await ticketsOf(client, type, book).catch(() => null);
         if (tickets) needNoneBefore(about.begunAt, tickets);
-        if (tickets?.every(isAtRest) || performance.now() > until) return outcomeOf(tickets ?? [], { book, about });
+        const isApproved = await approveExpected(client, tickets ?? [], about);
+        if ((!isApproved && tickets?.every(isAtRest)) || performance.now() > until)
+          return outcomeOf(tickets ?? [], { book, about });
         await new Promise((later) => setTimeout(later, POLL_MS));
       }
     },
@@ -84,6 +87,23 @@ async function ticketsOf(client: Client, { name }: LabSubjectType, book: TicketB
   const { nextNumber } = await client.workflow.getHandle(deskId(name)).query<DeskState>(QUERIES.desk);
   const numbers = Array.from({ length: nextNumber - 1 }, (_, at) => at + 1);
   return Promise.all(numbers.map((number) => book.status(ticketId(name, number))));
+}
+
+/** Stands in for the person whom the right end of this fault needs: yes to that action, and no word to anything else. */
+async function approveExpected(
+  client: Client,
+  tickets: readonly TicketStatus[],
+  { rightEnd }: Disturbance,
+): Promise<boolean> {
+  const expected = rightEnd.kind === 'repaired' ? rightEnd.afterApprovalOf : undefined;
+  const { ticket, pending } = tickets.find(({ phase }) => phase === 'awaiting-approval') ?? {};
+  if (!ticket || !pending?.proposal.steps.every(({ action }) => action === expected)) return false;
+  const decision: Decision = {
+    ...{ proposal: pending.proposal.id, basisHash: pending.basisHash },
+    ...{ answer: 'approve', by: 'trial', note: 'the right end of this fault needs an approval' },
+  };
+  await client.workflow.getHandle(ticketWorkflowId(ticket)).signal(MESSAGES.decide, decision);
+  return true;
 }
 
 const WAITS_FOR_SOMEBODY: readonly string[] = ['escalated', 'awaiting-approval'];

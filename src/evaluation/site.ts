@@ -4,6 +4,7 @@ import type { Lab, Likeness } from '../../subjects/lab.js';
 import type { LabType } from '../../subjects/lab-type.js';
 import type { LabSubjectType } from '../../subjects/type.js';
 import { MedicError } from '../domain/errors.js';
+import { inTurns } from '../domain/in-turns.js';
 import type { ProfileName } from '../domain/profile.js';
 import type { Campaign } from '../scoring/campaign.js';
 
@@ -27,17 +28,23 @@ export interface SiteWish {
 }
 
 const STORES = 4;
+/** A second, of the clients that tell an operator how they are served; those that judge a trial ask beside them. */
+const REQUESTS = 40;
+/** A lab takes all processors while it starts, and those of other trials have to stay in time. */
+const inTurn = inTurns(1);
 const HEALTHY_WITHIN_MS = { fast: 60_000, real: 300_000 };
 
 /** Makes it and waits until it is healthy. It ends with this process at the latest. Throws `MEDIC_LAB_UNHEALTHY`. */
 export async function openSite({ type, campaign, shape, folder }: SiteWish): Promise<Site> {
   const { profile, like } = campaign;
   const kind = await type.lab();
-  const opened = await (campaign.lab === 'local' ? openLocal : openMachines)(kind, {
-    dir: labIn(folder),
-    shape: { stores: STORES, ...like?.shape, ...shape },
-    ...{ profile, versions: like?.versions },
-  });
+  const opened = await inTurn(() =>
+    (campaign.lab === 'local' ? openLocal : openMachines)(kind, {
+      dir: labIn(folder),
+      shape: { stores: STORES, ...like?.shape, ...shape },
+      ...{ profile, versions: like?.versions },
+    }),
+  );
   try {
     await healthy(opened);
     if (like) {
@@ -84,6 +91,7 @@ async function openMachines(kind: LabType, { dir, shape, profile, versions }: Pl
   if (!machines) throw new MedicError('MEDIC_USAGE', 'there is no lab of machines for this kind of service');
   const launched = await machines.launch({
     ...{ dir, stores: shape.stores ?? STORES, shape, profile, programs: {}, versions, leash: 'pipe' },
+    requestsPerSecond: REQUESTS,
     tell: () => undefined,
   });
   return { ...launched, end: () => machines.end(dir).then(() => undefined) };

@@ -10,7 +10,7 @@ const IN_EACH_SAMPLE = /^(store|pd|probe|clients)-/;
 
 /** The cluster of `lab/` in TiUP's layout, each node on a machine of its own. */
 export const TIKV_MACHINES: MachinesType = {
-  async launch({ dir, stores, shape, profile, programs, versions, leash, tell }) {
+  async launch({ dir, stores, shape, profile, programs, versions, requestsPerSecond, leash, tell }) {
     const wish = wishFor({
       stores,
       shape,
@@ -19,7 +19,7 @@ export const TIKV_MACHINES: MachinesType = {
       pdServer: programs['pd-server'],
       tikvServer: programs['tikv-server'],
     });
-    const lab = await launchMachines({ dir, wish, leash, tell });
+    const lab = await launchMachines({ dir, wish: { ...wish, requestsPerSecond }, leash, tell });
     return {
       lab,
       profile: wish.profile,
