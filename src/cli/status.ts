@@ -79,12 +79,12 @@ async function askTemporal(instance: RunningInstance, home: string, hasWorker: b
   const ask = <T>(question: () => Promise<T>) => inTime(() => question().catch(() => null), ANSWER_MS);
   try {
     const isShared = sharedStoreOf(resolve(home)) !== null;
-    const watchers = isShared ? await ask(() => watchersIn(client, instance)) : null;
+    const watchers = isShared ? ask(() => watchersIn(client, instance)) : null;
     // Where there are several, another worker may answer.
-    if (!hasWorker && !isShared) return { tickets: null, frozen: null, watchers };
+    if (!hasWorker && !isShared) return { tickets: null, frozen: null, watchers: null };
     const book = createTicketBook({ client, archive: createArchive({ home: resolve(home) }) });
     const [desks, tickets] = await Promise.all([ask(() => readHoldingDesks(client)), ask(() => book.listOpen())]);
-    return { tickets, frozen: desks && frozenIn(desks), watchers };
+    return { tickets, frozen: desks && frozenIn(desks), watchers: await watchers };
   } finally {
     await connection.close();
   }
