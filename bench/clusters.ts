@@ -3,6 +3,7 @@ import { availableParallelism, loadavg, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { lastLook } from '../chaos/last-look.js';
 import { parseSubject } from '../src/config/subject.js';
 import type { ChildEvent } from '../src/runtime/process/supervisor.js';
 import { measuredCommit } from './commit.js';
@@ -39,6 +40,8 @@ const SETTLE_MS = 25_000;
 const CALM_MS = 30_000;
 /** After the loss: long enough for the tickets to look around, and for a false one to show. */
 const STORM_MS = 75_000;
+/** Tickets that are too late by then are waited for, to tell how late. */
+const STRAGGLERS = { withinMs: 180_000, everyMs: 5_000 };
 
 interface Numbers {
   readonly clusters: number;
@@ -107,7 +110,11 @@ async function measureSize(size: Numbers) {
     const lostAt = Date.now();
     for (const cluster of clusters) cluster.loseStore();
     const storm = await measure({ fleet, clusters, forMs: STORM_MS });
-    const tickets = await ticketsOf(fleet, lostAt);
+    const tickets = await lastLook(
+      () => ticketsOf(fleet, lostAt),
+      ({ filed }) => filed === size.clusters,
+      STRAGGLERS,
+    );
     const bounds = boundsOf(size);
     const isModest = [calm, storm].every(
       ({ requestsPerSecond, largestAnswerKb, percentOfOneCore }) =>
