@@ -10,13 +10,7 @@ import { describeAnswerOf } from './rules/describe-answer.js';
 import { TIKV } from './subject.js';
 
 /** Where a lab has its own clients to tell of trouble, these signs do in a cluster of somebody else. */
-const FILE_HERE: readonly string[] = [
-  'peers-fast',
-  'answers-quick',
-  'store-not-slow',
-  'store-serves',
-  'store-has-space',
-];
+const FILE_HERE: readonly string[] = ['peers-fast', 'answers-quick', 'store-not-slow', 'store-serves'];
 
 export interface FleetOptions {
   readonly name: string;
@@ -59,5 +53,7 @@ const SOME_HOSTS = `- Each node runs as a unit of systemd on its host (\`tikv-20
 /** A cluster that is not ours gets none of our own writes and reads: it is judged by what its clients tell, if they do. */
 function inFleet(invariant: Invariant<TikvPicture>, hasClients: boolean): Invariant<TikvPicture> {
   if (invariant.name === 'probe-ok') return { ...invariant, use: hasClients ? 'files' : 'evidence' };
+  // So does this one, and no busy machine fills a disk.
+  if (invariant.name === 'store-has-space') return { ...invariant, use: 'files' };
   return FILE_HERE.includes(invariant.name) ? { ...inTime(invariant), use: 'files' } : invariant;
 }
