@@ -9,103 +9,124 @@ import { until } from '../../../tests/support/until.js';
 import { planNetwork } from '../../machines/network.js';
 import { type Deployment, startDeployment, WORKERS, type Worker } from './deployment.js';
 import { describeMachines, START_MS } from './possible.js';
+import { isOnPostgres } from './temporal-plans.js';
 
-const CACHES = [6379, 6380] as const;
-type Cache = (typeof CACHES)[number];
+const CACHES = [6379, 6380, ...(isOnPostgres ? [6381] : [])];
 
 /** From the loss of a worker to the moment at which others watch what it watched. */
 const TAKEN_OVER_MS = 30_000;
 const pause = (ms: number) => new Promise((later) => setTimeout(later, ms));
 
-describeMachines('three workers, their store and Temporal, each on a machine', () => {
-  const dir = mkdtempSync(join(tmpdir(), 'medic-deployment-'));
-  let medic: Deployment;
-  let temporal: Connected;
+describeMachines(
+  `three workers, their store and Temporal (${isOnPostgres ? 'on PostgreSQL' : 'its dev server'}), each on a machine`,
+  () => {
+    const dir = mkdtempSync(join(tmpdir(), 'medic-deployment-'));
+    let medic: Deployment;
+    let temporal: Connected;
 
-  /** Resolves once each subject has a watcher of whom this holds. */
-  const allWatched = (deadlineMs: number, holds: (watcher: Watcher) => boolean = () => true) => {
-    let seen: readonly Watcher[] = [];
-    const look = async () => {
-      seen = await readWatchers(temporal.client, TASK_QUEUE);
-      return (seen.length === CACHES.length && seen.every((one) => one.by !== null && holds(one))) || undefined;
+    /** Resolves once each subject has a watcher of whom this holds. */
+    const allWatched = (deadlineMs: number, holds: (watcher: Watcher) => boolean = () => true) => {
+      let seen: readonly Watcher[] = [];
+      const look = async () => {
+        seen = await readWatchers(temporal.client, TASK_QUEUE);
+        return (seen.length === CACHES.length && seen.every((one) => one.by !== null && holds(one))) || undefined;
+      };
+      return until('each subject to be watched', () => look().catch(() => undefined), {
+        ...{ deadlineMs, everyMs: 250, seen: () => seen },
+      });
     };
-    return until('each subject to be watched', () => look().catch(() => undefined), {
-      ...{ deadlineMs, everyMs: 250, seen: () => seen },
-    });
-  };
-  const loseCache = (port: Cache) => medic.on('caches', `systemctl kill --signal=KILL redis-server@${port} || true`);
-  const startsOf = async (port: Cache) =>
-    (await medic.on('caches', 'cat /var/lib/starts')).split('\n').filter((line) => line === `${port}`).length;
-  const repairBegins = (port: Cache) =>
-    until('the repair to begin', async () => (await startsOf(port)) === 2 || undefined, { deadlineMs: 240_000 });
-  /** The worker whose command runs on the machine of the caches. */
-  async function repairer(): Promise<Worker> {
-    const peers = await medic.on('caches', "ss -Htn state established '( sport = :22 )'");
-    const names = await medic.on('caches', 'cat /etc/hosts');
-    const found = WORKERS.find((name) => peers.includes(`${new RegExp(`^(\\S+) ${name}$`, 'm').exec(names)?.[1]}:`));
-    if (!found) throw new Error(`no worker is connected: ${peers}`);
-    return found;
-  }
-  /** It was repaired by the one start that it needed, and people heard so. */
-  async function expectRepairedOnce(port: Cache): Promise<void> {
-    const ticket = `cache-${port}/1`;
-    const told = () => medic.told().filter((notice) => notice.ticket === ticket);
-    const closed = await until(`${ticket} to be closed`, () => told().find(({ kind }) => kind === 'closed'), {
-      ...{ deadlineMs: 360_000, seen: () => told().map(({ title }) => title) },
-    });
-    expect(closed.text).toBe('resolved');
-    expect(await startsOf(port)).toBe(2);
-  }
-  const toldOfStore = (over: boolean) =>
-    until(
-      `people to hear ${over ? 'that the store is back' : 'of the store'}`,
-      () => medic.told().find((notice) => notice.about === 'store' && (notice.over ?? false) === over),
-      { deadlineMs: 120_000, seen: () => medic.told().map(({ title }) => title) },
-    );
+    const loseCache = (port: number) => medic.on('caches', `systemctl kill --signal=KILL redis-server@${port} || true`);
+    const startsOf = async (port: number) =>
+      (await medic.on('caches', 'cat /var/lib/starts')).split('\n').filter((line) => line === `${port}`).length;
+    const repairBegins = (port: number) =>
+      until('the repair to begin', async () => (await startsOf(port)) === 2 || undefined, { deadlineMs: 240_000 });
+    /** The worker whose command runs on the machine of the caches. */
+    async function repairer(): Promise<Worker> {
+      const peers = await medic.on('caches', "ss -Htn state established '( sport = :22 )'");
+      const names = await medic.on('caches', 'cat /etc/hosts');
+      const found = WORKERS.find((name) => peers.includes(`${new RegExp(`^(\\S+) ${name}$`, 'm').exec(names)?.[1]}:`));
+      if (!found) throw new Error(`no worker is connected: ${peers}`);
+      return found;
+    }
+    /** It was repaired by the one start that it needed, and people heard so. */
+    async function expectRepairedOnce(port: number): Promise<void> {
+      const ticket = `cache-${port}/1`;
+      const told = () => medic.told().filter((notice) => notice.ticket === ticket);
+      const closed = await until(`${ticket} to be closed`, () => told().find(({ kind }) => kind === 'closed'), {
+        ...{ deadlineMs: 360_000, seen: () => told().map(({ title }) => title) },
+      });
+      expect(closed.text).toBe('resolved');
+      expect(await startsOf(port)).toBe(2);
+    }
+    const toldOfStore = (over: boolean) =>
+      until(
+        `people to hear ${over ? 'that the store is back' : 'of the store'}`,
+        () => medic.told().find((notice) => notice.about === 'store' && (notice.over ?? false) === over),
+        { deadlineMs: 120_000, seen: () => medic.told().map(({ title }) => title) },
+      );
 
-  beforeAll(async () => {
-    medic = await startDeployment({ dir, network: planNetwork(dir), caches: CACHES });
-    const connect = () => connectClient({ address: medic.address, namespace: 'medic' }).catch(() => undefined);
-    temporal = await until('Temporal to answer', connect, { deadlineMs: 60_000 });
-    await allWatched(180_000);
-  }, START_MS);
-  afterAll(async () => {
-    await temporal?.connection.close();
-    await medic?.end();
-    rmSync(dir, { recursive: true, force: true });
-  }, 60_000);
+    beforeAll(async () => {
+      medic = await startDeployment({ dir, network: planNetwork(dir), caches: CACHES });
+      const connect = () => connectClient({ address: medic.address, namespace: 'medic' }).catch(() => undefined);
+      temporal = await until('Temporal to answer', connect, { deadlineMs: 60_000 });
+      await allWatched(180_000);
+    }, START_MS);
+    afterAll(async () => {
+      await temporal?.connection.close();
+      await medic?.end();
+      rmSync(dir, { recursive: true, force: true });
+    }, 60_000);
 
-  it('go on when one worker is cut off in the middle of a repair, one is killed, and the last one has no space left', async () => {
-    await loseCache(6379);
-    await repairBegins(6379);
-    const lost = await repairer();
-    const [killed, left] = WORKERS.filter((name) => name !== lost) as [Worker, Worker];
-    await medic.fill(left);
-    const lostMs = Date.now();
-    await Promise.all([medic.cut(lost), medic.kill(killed)]);
-    const isNew = ({ by, since }: Watcher) => by?.endsWith(`@${left}`) || Date.parse(since ?? '') > lostMs;
-    await allWatched(TAKEN_OVER_MS, isNew);
-    await expectRepairedOnce(6379);
-    const postMortems = await Promise.all(WORKERS.map((name) => medic.on(name, 'find /etc/medic/knowledge -type f')));
-    expect(postMortems.join('\n')).toContain('cache-6379');
-    await Promise.all([medic.join(lost), medic.makeRoom(left)]);
-  }, 900_000);
+    it('go on when one worker is cut off in the middle of a repair, one is killed, and the last one has no space left', async () => {
+      await loseCache(6379);
+      await repairBegins(6379);
+      const lost = await repairer();
+      const [killed, left] = WORKERS.filter((name) => name !== lost) as [Worker, Worker];
+      await medic.fill(left);
+      const lostMs = Date.now();
+      await Promise.all([medic.cut(lost), medic.kill(killed)]);
+      const isNew = ({ by, since }: Watcher) => by?.endsWith(`@${left}`) || Date.parse(since ?? '') > lostMs;
+      await allWatched(TAKEN_OVER_MS, isNew);
+      await expectRepairedOnce(6379);
+      const postMortems = await Promise.all(WORKERS.map((name) => medic.on(name, 'find /etc/medic/knowledge -type f')));
+      expect(postMortems.join('\n')).toContain('cache-6379');
+      await Promise.all([medic.join(lost), medic.makeRoom(left)]);
+    }, 900_000);
 
-  it('go on when Temporal and the store have no space left, are killed and are cut off; people hear of the store, and of its end', async () => {
-    const both = ['temporal', 'store'] as const;
-    await loseCache(6380);
-    await Promise.all(both.map(medic.fill));
-    await pause(10_000);
-    await Promise.all(both.map(medic.makeRoom));
-    // SeaweedFS takes nothing after a full disk until it is started again.
-    await Promise.all(both.map(medic.kill));
-    await repairBegins(6380);
-    await Promise.all(both.map(medic.cut));
-    await pause(15_000);
-    await medic.join('temporal');
-    await toldOfStore(false);
-    await medic.join('store');
-    await toldOfStore(true);
-    await expectRepairedOnce(6380);
-  }, 900_000);
-});
+    it('go on when Temporal and the store have no space left, are killed and are cut off; people hear of the store, and of its end', async () => {
+      const both = ['temporal', 'store'] as const;
+      await loseCache(6380);
+      await Promise.all(both.map(medic.fill));
+      await pause(10_000);
+      await Promise.all(both.map(medic.makeRoom));
+      // SeaweedFS takes nothing after a full disk until it is started again.
+      await Promise.all(both.map(medic.kill));
+      await repairBegins(6380);
+      await Promise.all(both.map(medic.cut));
+      await pause(15_000);
+      await medic.join('temporal');
+      await toldOfStore(false);
+      await medic.join('store');
+      await toldOfStore(true);
+      await expectRepairedOnce(6380);
+    }, 900_000);
+
+    if (!isOnPostgres)
+      return void process.stderr.write(
+        'NOT RUN: the loss of PostgreSQL (TEMPORAL_SERVER_DIR and POSTGRES_DIR are not set)\n',
+      );
+
+    it('go on when the database has no space left, is killed, and is cut off in the middle of a repair', async () => {
+      await loseCache(6381);
+      await medic.fill('postgres');
+      await pause(20_000);
+      await medic.makeRoom('postgres');
+      await medic.kill('postgres');
+      await repairBegins(6381);
+      await medic.cut('postgres');
+      await pause(15_000);
+      await medic.join('postgres');
+      await expectRepairedOnce(6381);
+    }, 900_000);
+  },
+);

@@ -1,23 +1,22 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { parse, stringify } from 'yaml';
+import { stringify } from 'yaml';
 import type { Notification } from '../../../src/domain/notification.js';
 import { packageRoot } from '../../../src/runtime/package-root.js';
-import { devServerArguments } from '../../../src/runtime/process/dev-server.js';
-import { temporalCli } from '../../../src/runtime/temporal-cli/provide.js';
 import { receiver } from '../../../tests/support/receiver.js';
 import { seaweedFs } from '../../../tests/support/seaweedfs.js';
 import { provideAccess, USER } from '../../machines/access.js';
 import { inside } from '../../machines/inside.js';
-import type { MachineFile, MachinePlan } from '../../machines/machine.js';
 import { startMachines } from '../../machines/machines.js';
 import type { LabNetwork } from '../../machines/network.js';
 import { redisProgram } from '../../redis/program.js';
+import { composed, type Plan, serviceText, unitFiles } from './composed.js';
+import { isOnPostgres, POSTGRES, TEMPORAL, TEMPORAL_PORT, temporalPlans } from './temporal-plans.js';
 
 export const WORKERS = ['worker-1', 'worker-2', 'worker-3'] as const;
 export type Worker = (typeof WORKERS)[number];
 /** A machine with one service of deploy/. */
-export type Part = 'temporal' | 'store' | Worker;
+export type Part = 'temporal' | 'postgres' | 'store' | Worker;
 
 interface Place {
   /** Of systemd. */
@@ -28,7 +27,8 @@ interface Place {
 
 const WORKER: Place = { unit: 'medic', disk: '/var/lib/medic' };
 const PLACES: Readonly<Record<Part, Place>> = {
-  temporal: { unit: 'temporal', disk: '/var/lib/temporal' },
+  temporal: TEMPORAL,
+  postgres: POSTGRES,
   store: { unit: 'store', disk: '/data' },
   ...{ 'worker-1': WORKER, 'worker-2': WORKER, 'worker-3': WORKER },
 };
@@ -61,18 +61,18 @@ export interface Deployment {
 
 /**
  * What `docker compose up` starts where containers run, as units on machines of their own: the workers and the store by the words of
- * deploy/workers/compose.yaml, and Temporal as the dev server with a database on its disk.
+ * deploy/workers/compose.yaml, and Temporal as `temporalPlans` has it.
  */
 export async function startDeployment({ dir, network, caches }: DeploymentOptions): Promise<Deployment> {
-  const names = ['caches', 'temporal', 'store', ...WORKERS] as const;
-  const addressOf = (name: (typeof names)[number]) => `${network.prefix}.${10 + names.indexOf(name)}`;
+  const names = ['caches', 'temporal', 'store', ...WORKERS, ...(isOnPostgres ? ['postgres'] : [])];
+  const addressOf = (name: string) => `${network.prefix}.${10 + names.indexOf(name)}`;
   const places = names.map((name) => ({ name, address: addressOf(name) }));
   const hook = { host: `${network.prefix}.1`, port: 9_080 };
   await provideAccess(dir, places);
   const worker = workerPlan({ dir, medicYaml: medicYaml({ host: addressOf('caches'), caches, hook }) });
   const plans: Readonly<Record<string, Plan>> = {
     caches: await cachesPlan(caches),
-    temporal: await temporalPlan(),
+    ...(await temporalPlans(addressOf('temporal'))),
     store: await storePlan(),
   };
   // By the names of the services in the file for containers.
@@ -107,25 +107,9 @@ export async function startDeployment({ dir, network, caches }: DeploymentOption
   };
 }
 
-type Plan = Omit<MachinePlan, 'name' | 'address'>;
-
-const TEMPORAL_PORT = 7233;
-
-async function temporalPlan(): Promise<Plan> {
-  const { unit, disk } = PLACES.temporal;
-  const options = { port: TEMPORAL_PORT, dbFile: `${disk}/temporal.db`, namespace: 'medic' };
-  // Of an option that is given twice the last one counts.
-  const words = [...devServerArguments(options), '--ip', '0.0.0.0'];
-  return {
-    sees: [{ here: (await temporalCli()).path, there: '/usr/local/bin/temporal' }],
-    volume: { there: disk, mib: 128 },
-    files: unitFiles(unit, serviceText(`temporal ${words.map((word) => `'${word}'`).join(' ')}`)),
-  };
-}
-
 async function storePlan(): Promise<Plan> {
   const { unit, disk } = PLACES.store;
-  const { command, environment } = composed('store');
+  const { command, environment } = composed('workers', 'store');
   return {
     sees: [{ here: await seaweedFs(), there: '/usr/local/bin/weed' }],
     volume: { there: disk, mib: 128 },
@@ -138,7 +122,7 @@ const KEY = '/etc/medic/id_ed25519';
 
 /** As docs/workers.md has it: the unit of deploy/, with `worker` in place of `up`. */
 function workerPlan({ dir, medicYaml }: { readonly dir: string; readonly medicYaml: object }): Plan {
-  const { command, environment } = composed('worker');
+  const { command, environment } = composed('workers', 'worker');
   const unit = readFileSync(join(packageRoot(), 'deploy/medic.service'), 'utf8');
   const ofLab = (name: string) => readFileSync(join(dir, 'ssh', name), 'utf8');
   return {
@@ -203,24 +187,3 @@ async function cachesPlan(caches: readonly number[]): Promise<Plan> {
     files: caches.flatMap((port) => unitFiles(`redis-server@${port}`, CACHE)),
   };
 }
-
-/** A service of the file for containers: what it is started with, and its variables as lines. */
-function composed(name: 'store' | 'worker'): { readonly command: string; readonly environment: string } {
-  const text = readFileSync(join(packageRoot(), 'deploy/workers/compose.yaml'), 'utf8');
-  const { services } = parse(text.replaceAll(/\$\{MEDIC_STORE_KEY:[^}]+\}/g, 'a-key-for-tests'));
-  const { command, environment } = services[name] as {
-    readonly command: string;
-    readonly environment: Readonly<Record<string, string | null>>;
-  };
-  const given = Object.entries(environment).filter(([, value]) => value !== null);
-  return { command, environment: given.map(([key, value]) => `${key}=${value}\n`).join('') };
-}
-
-/** Started again whenever it ends, as a container is. */
-const serviceText = (start: string): string =>
-  `[Service]\nEnvironmentFile=-/etc/service.env\nExecStart=/usr/local/bin/${start}\nRestart=always\nRestartSec=1\n`;
-
-const unitFiles = (name: string, text: string): readonly MachineFile[] => [
-  { path: `/etc/systemd/system/${name}.service`, text },
-  { path: `/etc/systemd/system/multi-user.target.wants/${name}.service`, linkTo: `../${name}.service` },
-];

@@ -1,0 +1,31 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parse } from 'yaml';
+import { packageRoot } from '../../../src/runtime/package-root.js';
+import type { MachineFile, MachinePlan } from '../../machines/machine.js';
+
+/** A machine in the place of a container. */
+export type Plan = Omit<MachinePlan, 'name' | 'address'>;
+
+/** A service of a compose file of deploy/: what it is started with, and its variables as lines. */
+export function composed(
+  folder: 'workers' | 'temporal',
+  name: string,
+): { readonly command: string; readonly environment: string } {
+  const text = readFileSync(join(packageRoot(), 'deploy', folder, 'compose.yaml'), 'utf8');
+  const { services } = parse(text.replaceAll(/\$\{(MEDIC_STORE_KEY|POSTGRES_PASSWORD):[^}]+\}/g, 'a-key-for-tests'), {
+    merge: true,
+  });
+  const { command = '', environment } = services[name];
+  const given = Object.entries(environment).filter(([, value]) => value !== null);
+  return { command: String(command), environment: given.map(([key, value]) => `${key}=${value}\n`).join('') };
+}
+
+/** Started again whenever it ends, as a container is. */
+export const serviceText = (start: string, restart: 'always' | 'on-failure' = 'always'): string =>
+  `[Unit]\nStartLimitIntervalSec=0\n[Service]\nEnvironmentFile=-/etc/service.env\nExecStart=/usr/local/bin/${start}\nRestart=${restart}\nRestartSec=1\n`;
+
+export const unitFiles = (name: string, text: string): readonly MachineFile[] => [
+  { path: `/etc/systemd/system/${name}.service`, text },
+  { path: `/etc/systemd/system/multi-user.target.wants/${name}.service`, linkTo: `../${name}.service` },
+];

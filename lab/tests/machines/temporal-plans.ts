@@ -1,0 +1,80 @@
+import { join } from 'node:path';
+import { packageRoot } from '../../../src/runtime/package-root.js';
+import { devServerArguments } from '../../../src/runtime/process/dev-server.js';
+import { temporalCli } from '../../../src/runtime/temporal-cli/provide.js';
+import type { MachineFile } from '../../machines/machine.js';
+import { composed, type Plan, serviceText, unitFiles } from './composed.js';
+
+export const TEMPORAL_PORT = 7233;
+export const TEMPORAL = { unit: 'temporal', disk: '/var/lib/temporal' };
+export const POSTGRES = { unit: 'postgres', disk: '/var/lib/postgresql' };
+
+/** Temporal's server is no package of Debian, conda-forge, npm or PyPI; docs/workers.md says what these folders hold. */
+const { TEMPORAL_SERVER_DIR: server = '', POSTGRES_DIR: postgres = '' } = process.env;
+if (!server !== !postgres) throw new Error('TEMPORAL_SERVER_DIR and POSTGRES_DIR are of use only together');
+
+export const isOnPostgres = server !== '';
+
+/** By the names of the machines: as deploy/temporal has it where its programs are given, else the dev server with a database on its disk. */
+export async function temporalPlans(address: string): Promise<Readonly<Record<string, Plan>>> {
+  const { sees = [], files } = isOnPostgres ? serverPlan(address) : devServerPlan();
+  const cli = { here: (await temporalCli()).path, there: '/usr/local/bin/temporal' };
+  return {
+    temporal: { sees: [cli, ...sees], volume: { there: TEMPORAL.disk, mib: 128 }, files },
+    ...(isOnPostgres && { postgres: postgresPlan() }),
+  };
+}
+
+function devServerPlan(): Plan {
+  const options = { port: TEMPORAL_PORT, dbFile: `${TEMPORAL.disk}/temporal.db`, namespace: 'medic' };
+  // Of an option that is given twice the last one counts.
+  const words = [...devServerArguments(options), '--ip', '0.0.0.0'];
+  return { files: unitFiles(TEMPORAL.unit, serviceText(`temporal ${words.map((word) => `'${word}'`).join(' ')}`)) };
+}
+
+function serverPlan(address: string): Plan {
+  const environment = ['schema', 'server', 'namespace'].map((name) => composed('temporal', name).environment).join('');
+  return {
+    sees: [
+      ...['temporal-server', 'temporal-sql-tool'].map((name) => ({
+        here: join(server, name),
+        there: `/usr/local/bin/${name}`,
+      })),
+      { here: join(server, 'schema'), there: '/etc/temporal/schema' },
+      { here: join(packageRoot(), 'deploy/temporal'), there: '/etc/temporal/medic' },
+    ],
+    files: [
+      // Its image finds the address by itself.
+      { path: '/etc/service.env', text: `${environment}TEMPORAL_BROADCAST_ADDRESS=${address}\nHOME=/\nUSER=root\n` },
+      script('server', 'sh /etc/temporal/medic/schema.sh && exec temporal-server start'),
+      script('namespace', composed('temporal', 'namespace').command),
+      ...unitFiles(TEMPORAL.unit, serviceText('server')),
+      ...unitFiles('namespace', serviceText('namespace', 'on-failure')),
+    ],
+  };
+}
+
+/** What its image does with these variables. */
+const START_POSTGRES = `export PATH=${postgres}/bin:$PATH PGDATA=${POSTGRES.disk}/data
+if [ ! -e $PGDATA ]; then
+  initdb --username="$POSTGRES_USER" --pwfile=<(echo "$POSTGRES_PASSWORD") --encoding=UTF8
+  echo 'host all all all scram-sha-256' >> $PGDATA/pg_hba.conf
+fi
+exec postgres -c 'listen_addresses=*'`;
+
+const postgresPlan = (): Plan => ({
+  sees: [{ here: postgres, there: postgres }],
+  volume: { there: POSTGRES.disk, mib: 256 },
+  files: [
+    { path: '/etc/service.env', text: composed('temporal', 'postgres').environment },
+    { path: '/etc/tmpfiles.d/postgres.conf', text: `d ${POSTGRES.disk} 0700 nobody\n` },
+    script('database', START_POSTGRES),
+    ...unitFiles(POSTGRES.unit, `${serviceText('database')}User=nobody\n`),
+  ],
+});
+
+const script = (name: string, lines: string): MachineFile => ({
+  path: `/usr/local/bin/${name}`,
+  text: `#!/bin/bash\n${lines}\n`,
+  mode: 0o755,
+});
