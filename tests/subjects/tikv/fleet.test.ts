@@ -198,3 +198,13 @@ const shown = (changes: Readonly<Record<string, string>>): string =>
   })
     .map(([name, value]) => `${name}=${value}\n`)
     .join('');
+
+it('a disk that fills up is no lateness of a busy machine', () => {
+  const { pd } = healthy().vitals.stores[0]!;
+  const full = withStore(healthy(), 'tikv-0', {
+    pd: { ...pd, value: { ...pd.value, capacity: '100GiB', available: '4GiB' } },
+  });
+  const space = PROD.invariants.find(({ name }) => name === 'store-has-space');
+  expect(space?.use).toBe('files');
+  expect(space?.check({ ...full, late: 'too busy' }).broken).toMatchObject([{ target: 'tikv-0' }]);
+});
