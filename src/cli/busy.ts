@@ -1,7 +1,7 @@
 import { MedicError } from '../domain/errors.js';
 import type { ProfileName } from '../domain/profile.js';
 import { busyWords, isTooSlowFor, readScheduled, slowdownOf } from '../host/slowdown.js';
-import { askHealth } from '../runtime/worker/ask-health.js';
+import { askHealth } from '../runtime/worker/ask-worker.js';
 import type { Say } from './demo-lines.js';
 
 export interface WantedProfile {

@@ -14,7 +14,7 @@ import { knownNames } from '../runtime/known-names.js';
 import { type RunningInstance, readInstance } from '../runtime/process/instance.js';
 import { workflowBundlePath } from '../runtime/replay.js';
 import { temporalCli } from '../runtime/temporal-cli/provide.js';
-import { askHealth } from '../runtime/worker/ask-health.js';
+import { askHealth } from '../runtime/worker/ask-worker.js';
 import { configFile } from './config-file.js';
 import { installationFindings } from './doctor/installation.js';
 import { noSubject, subjectFindings } from './doctor/subjects.js';

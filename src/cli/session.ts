@@ -80,8 +80,13 @@ async function reach(home: string): Promise<Reached<Session>> {
 
 /** What is left when somebody does not answer. */
 function archiveOf(home: string, { code, message: why }: MedicError): Session {
-  const book = createTicketBook({ client: null, archive: archiveIn(home) });
-  return { client: null, book, why, taskQueue: null, isSilent: code !== 'MEDIC_INSTANCE_NOT_RUNNING' };
+  return {
+    client: null,
+    book: archiveBook(home),
+    why,
+    taskQueue: null,
+    isSilent: code !== 'MEDIC_INSTANCE_NOT_RUNNING',
+  };
 }
 
 async function reachLive(
@@ -93,6 +98,9 @@ async function reachLive(
   const book = createTicketBook({ client, archive: archiveIn(home) });
   return { client, book, why: null, taskQueue, isSilent: false, close: () => connection.close() };
 }
+
+/** The tickets of a home, without a word of Temporal. */
+export const archiveBook = (home: string): TicketBook => createTicketBook({ client: null, archive: archiveIn(home) });
 
 const archiveIn = (home: string) => createArchive({ home: resolve(home) });
 

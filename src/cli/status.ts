@@ -1,23 +1,27 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { Client } from '@temporalio/client';
 import { labAt } from '../../subjects/list.js';
 import type { TicketRow } from '../../workflows/contract.js';
 import { MedicError } from '../domain/errors.js';
 import type { Phase } from '../domain/phases.js';
+import { createArchive } from '../evidence/archive.js';
 import { sharedStoreOf } from '../evidence/home.js';
-import type { NamedDesk } from '../runtime/desk-states.js';
+import { type NamedDesk, readHoldingDesks } from '../runtime/desk-states.js';
 import { holderOf, type RunningInstance, readInstance } from '../runtime/process/instance.js';
-import { askHealth } from '../runtime/worker/ask-health.js';
+import { createTicketBook } from '../runtime/ticket-book.js';
+import type { Watcher } from '../runtime/watchers.js';
+import { askHealth, askLists } from '../runtime/worker/ask-worker.js';
 import { inTime } from '../telemetry/in-time.js';
 import { EXIT } from './exit-codes.js';
 import { standaloneLabDir } from './lab-dir.js';
 import { printJson, type Screen } from './screen.js';
+import { archiveBook } from './session.js';
 import { type MedicStatus, statusTable } from './status-table.js';
 import { printTable } from './table.js';
 
 /** Of one thing that is asked; all are asked at the same time. */
 const ANSWER_MS = 3_000;
+const NO_LISTS = { running: null, desks: null, watchers: null };
 const NEEDY: readonly Phase[] = ['escalated', 'awaiting-approval'];
 
 /** `medic status`: ends with 4 when nothing runs, or something of it does not answer. */
@@ -35,19 +39,21 @@ async function lookAround(home: string): Promise<MedicStatus> {
   const holder = holderOf(home);
   const instance = holder ? instanceOn(home) : null;
   const [worker, labs] = await Promise.all([workerOf(instance), labsOf(home, instance)]);
+  const lists = worker && (await askLists(home, ['running', 'desks', 'watchers']));
   // Without a worker every question about a ticket would wait for its deadline.
-  const live = instance && (await askTemporal(instance, home, worker !== null));
-  const nothing = { tickets: null, frozen: null, watchers: null };
-  const { ui, tickets, frozen, watchers } = { ui: instance?.uiUrl ?? null, ...nothing, ...live };
+  const live = lists ?? (instance && (await askTemporal(instance, home, worker !== null)));
+  const { running, desks, watchers } = live ?? NO_LISTS;
   return {
     home: resolve(home),
     medic: holder ? { pid: holder.pid, since: holder.since, isUp: instance !== null } : null,
-    temporal: instance && { address: instance.address, ui, answers: live !== null },
+    temporal: instance && { address: instance.address, ui: instance.uiUrl ?? null, answers: live !== null },
     worker: instance && { answers: worker !== null, busy: worker?.busy ?? null, metrics: metricsOf(instance) },
     labs,
-    subjects: watchers ?? Object.entries(worker?.watched ?? {}).map(([name, lastLook]) => ({ name, lastLook })),
-    frozen,
-    tickets: tickets ? summary(tickets, 'temporal') : summary(await archived(home), 'archive'),
+    subjects: watchers
+      ? subjectsOf(watchers)
+      : Object.entries(worker?.watched ?? {}).map(([name, lastLook]) => ({ name, lastLook })),
+    frozen: desks && frozenIn(desks),
+    tickets: summary(await archiveBook(home).listOpen(running ?? []), running ? 'temporal' : 'archive'),
   };
 }
 
@@ -65,13 +71,11 @@ const metricsOf = ({ ports }: RunningInstance): string => `http://127.0.0.1:${po
 
 const workerOf = async (instance: RunningInstance | null) => instance && askHealth(metricsOf(instance));
 
-/** Loaded only when something runs: Temporal's client takes a second. `null`: it does not answer. */
+/** Loaded only when no worker tells the same: Temporal's client takes a second. `null`: it does not answer. */
 async function askTemporal(instance: RunningInstance, home: string, hasWorker: boolean) {
-  const [{ connectClient }, { readHoldingDesks }, { createTicketBook }, { createArchive }] = await Promise.all([
+  const [{ connectClient }, { readWatchers }] = await Promise.all([
     import('../runtime/connection.js'),
-    import('../runtime/desk-states.js'),
-    import('../runtime/ticket-book.js'),
-    import('../evidence/archive.js'),
+    import('../runtime/watchers.js'),
   ]);
   const connected = await connectClient({ ...instance, withinMs: ANSWER_MS }).catch(() => null);
   if (!connected) return null;
@@ -79,31 +83,22 @@ async function askTemporal(instance: RunningInstance, home: string, hasWorker: b
   const ask = <T>(question: () => Promise<T>) => inTime(() => question().catch(() => null), ANSWER_MS);
   try {
     const isShared = sharedStoreOf(resolve(home)) !== null;
-    const watchers = isShared ? ask(() => watchersIn(client, instance)) : null;
+    const watchers = isShared ? ask(() => readWatchers(client, instance.taskQueuePrefix)) : null;
     // Where there are several, another worker may answer.
-    if (!hasWorker && !isShared) return { tickets: null, frozen: null, watchers: null };
+    if (!hasWorker && !isShared) return NO_LISTS;
     const book = createTicketBook({ client, archive: createArchive({ home: resolve(home) }) });
-    const [desks, tickets] = await Promise.all([ask(() => readHoldingDesks(client)), ask(() => book.listOpen())]);
-    return { tickets, frozen: desks && frozenIn(desks), watchers: await watchers };
+    const [desks, running] = await Promise.all([ask(() => readHoldingDesks(client)), ask(book.listRunning)]);
+    return { running, desks, watchers: await watchers };
   } finally {
     await connection.close();
   }
 }
 
-async function watchersIn(client: Client, { taskQueuePrefix }: RunningInstance): Promise<MedicStatus['subjects']> {
-  const { readWatchers } = await import('../runtime/watchers.js');
-  const watchers = await readWatchers(client, taskQueuePrefix);
-  return watchers.map(({ subject, ...watcher }) => ({ name: subject, lastLook: null, ...watcher }));
-}
+const subjectsOf = (watchers: readonly Watcher[]): MedicStatus['subjects'] =>
+  watchers.map(({ subject, ...watcher }) => ({ name: subject, lastLook: null, ...watcher }));
 
 const frozenIn = (desks: readonly NamedDesk[]) =>
   desks.flatMap(({ subject, desk: { frozen } }) => (frozen ? [{ subject, by: frozen.by, reason: frozen.reason }] : []));
-
-async function archived(home: string): Promise<readonly TicketRow[]> {
-  const { createArchive } = await import('../evidence/archive.js');
-  const { createTicketBook } = await import('../runtime/ticket-book.js');
-  return createTicketBook({ client: null, archive: createArchive({ home: resolve(home) }) }).listOpen();
-}
 
 function summary(open: readonly TicketRow[], from: MedicStatus['tickets']['from']): MedicStatus['tickets'] {
   const needSomebody = open

@@ -3,11 +3,12 @@ import { allSettled } from '../runtime/all-settled.js';
 import { readHoldingDesks } from '../runtime/desk-states.js';
 import { countPollers } from '../runtime/pollers.js';
 import type { TicketBook } from '../runtime/ticket-book.js';
+import { askLists } from '../runtime/worker/ask-worker.js';
 import { age } from './age.js';
 import { deskRemarks } from './desk-remarks.js';
 import { EXIT } from './exit-codes.js';
 import { printJson, type Screen } from './screen.js';
-import { onlyArchive, withSession } from './session.js';
+import { archiveBook, onlyArchive, withSession } from './session.js';
 import { printTable } from './table.js';
 import { typedCommand } from './typed-command.js';
 
@@ -18,21 +19,39 @@ export interface TicketsOptions {
 }
 
 /** `medic tickets`: one row for each open ticket; `--all` shows the closed ones too. */
-export const listTickets = (options: TicketsOptions, screen: Screen): Promise<number> =>
+export async function listTickets(options: TicketsOptions, screen: Screen): Promise<number> {
+  const { home, all, json } = options;
+  const lists = all || json ? null : await askLists(home, ['running', 'desks']);
+  if (!lists) return listByTemporal(options, screen);
+  const book = archiveBook(home);
+  await printTickets(await book.listOpen(lists.running), { ...options, book }, screen);
+  for (const line of deskRemarks(lists.desks, home)) screen.err(line);
+  return EXIT.ok;
+}
+
+const listByTemporal = (options: TicketsOptions, screen: Screen): Promise<number> =>
   withSession({ home: options.home, screen }, async ({ book, client, taskQueue, why, isSilent }) => {
     const [shown, pollers, desks] = await allSettled([
       ticketsOf(book, options),
       client && taskQueue ? countPollers(client, taskQueue, 'workflows') : Promise.resolve(null),
       client ? readHoldingDesks(client).catch(() => []) : Promise.resolve([]),
     ]);
-    if (options.json) printJson(screen, 'tickets', shown);
-    else if (shown.length > 0) printTable(screen, ticketTable(shown, Date.now()));
-    if (shown.length === 0) screen.err(emptyWords(await book.count(), options.home));
+    await printTickets(shown, { ...options, book }, screen);
     if (why !== null && !isSilent) screen.err(onlyArchive({ why }));
     if (pollers === 0) screen.err(`no worker is there, so nothing goes on: ${typedCommand('doctor', options.home)}`);
     for (const line of deskRemarks(desks, options.home)) screen.err(line);
     return EXIT.ok;
   });
+
+async function printTickets(
+  shown: readonly TicketRow[],
+  { home, json, book }: TicketsOptions & { readonly book: TicketBook },
+  screen: Screen,
+): Promise<void> {
+  if (json) printJson(screen, 'tickets', shown);
+  else if (shown.length > 0) printTable(screen, ticketTable(shown, Date.now()));
+  if (shown.length === 0) screen.err(emptyWords(await book.count(), home));
+}
 
 /** Programs get all there is to know of each. */
 async function ticketsOf(book: TicketBook, { all, json }: TicketsOptions): Promise<readonly TicketRow[]> {

@@ -6,7 +6,7 @@ import { ownPathsOf } from './own-paths.js';
 import { compiledFile } from './package-root.js';
 import type { Supervisor } from './process/supervisor.js';
 import type { TemporalPlace } from './temporal-env.js';
-import { askHealth } from './worker/ask-health.js';
+import { askHealth } from './worker/ask-worker.js';
 import { DEFAULT_WAITS, type WorkerSettings } from './worker/settings.js';
 import { forgetStartError, startErrorIn } from './worker/start-error.js';
 

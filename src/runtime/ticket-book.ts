@@ -22,8 +22,10 @@ export interface TicketBook {
   /** `tikv/42`, or `42` when all known tickets are of one subject. Throws `MEDIC_TICKET_UNKNOWN`. */
   resolve(text: string): Promise<TicketId>;
   list(): Promise<TicketStatus[]>;
-  /** Those that are not closed, without reading the others or asking each: their worker may have enough to do. */
-  listOpen(): Promise<TicketRow[]>;
+  /** Those whose workflows run, without asking each: their worker may have enough to do. */
+  listRunning(): Promise<TicketRow[]>;
+  /** Those that are not closed, without reading the others. `running`: where somebody else has listed them. */
+  listOpen(running?: readonly TicketRow[]): Promise<TicketRow[]>;
   /** How many there are, open and closed, as far as that is told without reading them. */
   count(): Promise<number>;
   status(id: TicketId): Promise<TicketStatus>;
@@ -80,14 +82,18 @@ export function createTicketBook({ client, archive }: TicketBookOptions): Ticket
       for (const status of live) if (status) archived.set(status.ticket, status);
       return [...archived.values()].sort(byAge);
     },
-    async listOpen() {
-      const asked = client ? runningTickets(client) : Promise.resolve([]);
-      const ids = asked.then((running) => new Set(running.map(({ id }) => id)));
-      const [running, archived] = await allSettled([asked, archive.listOpen(ids)]);
-      const open = new Map<TicketId, TicketRow>(archived.map((a) => [a.ticket.id, archivedStatus(a)]));
+    async listRunning() {
+      const running = client ? await runningTickets(client) : [];
       // A ticket that a version before this one began says nothing in lists until it moves.
       const rows = running.map(({ id, row }) => turns(async () => row ?? book.status(id).catch(nullIfUnknown)));
-      for (const row of await allSettled(rows)) if (row) open.set(row.ticket, row);
+      return (await allSettled(rows)).filter((row) => row !== null);
+    },
+    async listOpen(listed) {
+      const asked = Promise.resolve(listed ?? book.listRunning());
+      const ids = asked.then((running) => new Set(running.map(({ ticket }) => ticket)));
+      const [running, archived] = await allSettled([asked, archive.listOpen(ids)]);
+      const open = new Map<TicketId, TicketRow>(archived.map((a) => [a.ticket.id, archivedStatus(a)]));
+      for (const row of running) open.set(row.ticket, row);
       return [...open.values()].filter(({ phase }) => !isClosed(phase as Phase)).sort(byAge);
     },
     count: async () =>

@@ -1,4 +1,3 @@
-import { createHash, timingSafeEqual } from 'node:crypto';
 import { createServer, type IncomingHttpHeaders, type IncomingMessage, type ServerResponse } from 'node:http';
 import { readWebhook } from '../../agents/events/alertmanager.js';
 import { decodeText } from '../../config/decode-text.js';
@@ -6,7 +5,7 @@ import { type Alert, type AlertReport, type NodesOf, sortAlerts } from '../../do
 import { MedicError } from '../../domain/errors.js';
 import { type Listening, listen } from '../../telemetry/listen.js';
 import type { Letter } from './letter.js';
-import { isSigned, type Signer } from './signature.js';
+import { bearsToken, isSigned, type Signer } from './signature.js';
 
 export interface IntakeOptions {
   readonly host: string;
@@ -144,12 +143,8 @@ function countsOf(reports: readonly AlertReport[]): { readonly active: number; r
   return { active: active.size, cleared: [...over].filter((print) => !active.has(print)).length };
 }
 
-function whyStranger(
-  { headers: { authorization } }: IncomingMessage,
-  { token, log }: IntakeOptions,
-): Promise<Reply | null> {
-  const given = /^Bearer (.+)$/i.exec(authorization ?? '')?.[1] ?? '';
-  const check = (expected: string) => isSame(given, expected);
+function whyStranger({ headers }: IncomingMessage, { token, log }: IntakeOptions): Promise<Reply | null> {
+  const check = (expected: string) => bearsToken(headers, expected);
   return refusal({ secret: token, check, log, what: 'token', needs: 'a bearer token is needed, and this is not it' });
 }
 
@@ -181,10 +176,6 @@ async function refusal({
     return no(503, `the ${what} cannot be checked now`);
   }
 }
-
-/** In the same time, however much of it is right. */
-const isSame = (a: string, b: string): boolean => timingSafeEqual(digest(a), digest(b));
-const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
 
 /** `null`: it is too long; the rest is not read. */
 async function bodyOf(request: IncomingMessage, mostBytes: number): Promise<Buffer | null> {

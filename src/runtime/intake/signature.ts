@@ -1,4 +1,4 @@
-import { createHmac, timingSafeEqual } from 'node:crypto';
+import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 
 /** Who signs what they send, and how: an HMAC-SHA256 of the body as it came, in hexadecimal digits. */
@@ -19,4 +19,10 @@ export function isSigned(
   const expected = createHmac('sha256', secret).update(body).digest();
   const given = `${headers[header] ?? ''}`.split(',').map((part) => form.exec(part.trim())?.[1]);
   return given.some((hex) => hex !== undefined && timingSafeEqual(Buffer.from(hex, 'hex'), expected));
+}
+
+/** Whether a request has this bearer token. Hashes are compared, so that the time tells neither its length nor its beginning. */
+export function bearsToken({ authorization = '' }: IncomingHttpHeaders, token: string): boolean {
+  const hash = (text: string) => createHash('sha256').update(text).digest();
+  return timingSafeEqual(hash(/^Bearer (.+)$/i.exec(authorization)?.[1] ?? ''), hash(token));
 }

@@ -21,6 +21,7 @@ import { temporalTelemetry } from '../../telemetry/temporal.js';
 import { cleanPayloads } from '../clean-payloads.js';
 import { connectClient } from '../connection.js';
 import { createDeskClient } from '../desk-client.js';
+import { readHoldingDesks } from '../desk-states.js';
 import { createInstanceBudget } from '../instance-budget.js';
 import { keptMedic } from '../kept-medic.js';
 import { createOutbox } from '../outbox.js';
@@ -30,10 +31,13 @@ import { workflowBundlePath } from '../replay.js';
 import { tryStore } from '../shared-home.js';
 import { stuckWorkflows } from '../stuck-workflows.js';
 import { proxyFor, securityFor } from '../temporal-env.js';
+import { createTicketBook } from '../ticket-book.js';
+import { readWatchers } from '../watchers.js';
 import { openAgentReasoners } from './agent-reasoners.js';
 import { cleanFailures } from './clean-failures.js';
 import { createFleetView } from './fleet-view.js';
 import { openIntake } from './intake.js';
+import { serveLists } from './lists.js';
 import { refuseDiverged } from './open-histories.js';
 import { createOversight } from './oversight.js';
 import { mainActivities, type PartsDeps, watchActivities } from './parts.js';
@@ -192,6 +196,11 @@ const server = await startTelemetryServer({
     watched: Object.fromEntries([...rooms.keys()].map((subject) => [subject, metrics.lastObserved(subject)])),
   }),
 });
+const lists = await serveLists(settings.home, {
+  running: createTicketBook({ client, archive }).listRunning,
+  desks: () => readHoldingDesks(client),
+  watchers: async () => (store ? readWatchers(client, settings.taskQueue) : null),
+});
 const intake = await openIntake({
   ...settings,
   client,
@@ -223,6 +232,7 @@ await running;
 stopped.abort();
 await overseen;
 await intake?.close();
+await lists.close();
 await server.close();
 stopPump();
 await closeRooms();
