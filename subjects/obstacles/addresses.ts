@@ -4,13 +4,14 @@ export interface Aimed {
   readonly holds: ((address: string) => boolean) | null;
 }
 
-/** By the words of a rule, `-s 10.0.1.4/32` or `--src-range 10.0.1.4-10.0.1.9`; its chain says the way where they do not. */
+/** By the words of a rule, `-s 10.0.1.4/32`, `--src-range 10.0.1.4-10.0.1.9` or `ip saddr 10.0.1.4`; its chain says the way where they do not. */
 export function aimOf({ chain, spec }: { readonly chain: string; readonly spec: string }): Aimed {
-  const [, not, option = '', value = ''] = /(! )?(-s|-d|--src-range|--dst-range) (\S+)/.exec(spec) ?? [];
+  const [, not, option = '', unequal, value = ''] =
+    /(! )?(-s|-d|--src-range|--dst-range|ip [sd]addr) (!= )?(\S+)/.exec(spec) ?? [];
   if (option === '') return { way: chain === 'INPUT' || chain === 'PREROUTING' ? 'from' : 'to', holds: null };
-  const within = option.includes('range') ? inRange(value) : inNetwork(value);
-  const holds = not ? (address: string) => !within(address) : within;
-  return { way: /^(-s|--src)/.test(option) ? 'from' : 'to', holds };
+  const within = value.includes('-') ? inRange(value) : inNetwork(value);
+  const holds = not || unequal ? (address: string) => !within(address) : within;
+  return { way: /^(-s|--src|ip s)/.test(option) ? 'from' : 'to', holds };
 }
 
 function inRange(range: string): (address: string) => boolean {

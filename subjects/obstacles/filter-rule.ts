@@ -1,15 +1,17 @@
 /** A rule of a host's packet filter that loses packets. Plain data: pictures hold it. */
 export interface FilterRule {
-  /** `filter`, `raw`, `mangle` */
+  /** `filter`, `raw`, `mangle`; of nftables with its family: `inet filter` */
   readonly table: string;
   /** `INPUT` */
   readonly chain: string;
   /** Its place in the chain, counted from 1. */
   readonly place: number;
-  /** As `iptables` takes it: `-s 10.0.1.4/32 -j DROP`. */
+  /** As `iptables` takes it: `-s 10.0.1.4/32 -j DROP`; or `nft`: `ip saddr 10.0.1.4 drop`. */
   readonly spec: string;
-  /** That it has met since it stands. */
-  readonly packets: number;
+  /** That it has met since it stands; `null`: it does not count them. */
+  readonly packets: number | null;
+  /** It is one of nftables. `after`: the handle of the last rule before it that stays; `null`: there is none. */
+  readonly nft?: { readonly handle: number; readonly after: number | null };
 }
 
 const RULE = /^\[(\d+):\d+\] -A (\S+) (.*)$/;
@@ -34,11 +36,16 @@ export function lossyRulesIn(output: string): readonly FilterRule[] | null {
 }
 
 /** Deletes exactly this one: the first of its chain that says the same. To be run as root. */
-export const deletionOf = ({ table, chain, spec }: FilterRule): string => `iptables -w -t ${table} -D ${chain} ${spec}`;
+export const deletionOf = ({ table, chain, spec, nft }: FilterRule): string =>
+  nft ? `nft delete rule ${table} ${chain} handle ${nft.handle}` : `iptables -w -t ${table} -D ${chain} ${spec}`;
 
 /** Puts it back where it stood. To be run as root. */
-export const insertionOf = ({ table, chain, place, spec }: FilterRule): string =>
-  `iptables -w -t ${table} -I ${chain} ${place} ${spec}`;
+export function insertionOf({ table, chain, place, spec, nft }: FilterRule): string {
+  if (!nft) return `iptables -w -t ${table} -I ${chain} ${place} ${spec}`;
+  return nft.after === null
+    ? `nft insert rule ${table} ${chain} ${spec}`
+    : `nft add rule ${table} ${chain} position ${nft.after} ${spec}`;
+}
 
 /** `INPUT -s 10.0.1.4/32 -j DROP`; the table only where it is not the usual one. */
 export const ruleWords = ({ table, chain, spec }: Pick<FilterRule, 'table' | 'chain' | 'spec'>): string =>

@@ -53,8 +53,10 @@ export const linkWords = (host: string, { device, losses, everyS, steadyS }: Uns
 
 const TAKES_DOWN = 'ip link set .*down|ifdown|ethtool -r';
 
-/** Settings of the host's network services, and other units and jobs, that take an interface down. */
+/** Errors of the interfaces and what drivers say; settings of the host's network services, and other units and jobs, that take one down. */
 export const FIND_RESETS = [
+  '/sbin/ip -s link',
+  `dmesg | grep -iE 'link (is )?down|reset|unit hang|watchdog' | tail -n 10`,
   `systemctl cat systemd-networkd NetworkManager networking | grep -E '^# /|${TAKES_DOWN}'`,
   `grep -rHsE '${TAKES_DOWN}' /etc/systemd/system /etc/cron.d`,
 ].join('; ');
@@ -70,4 +72,10 @@ export function resetsIn(output: string): readonly string[] {
     return [`${file}: ${text}`];
   });
   return [...new Set(found)].filter((place) => /^\/(etc|run)\//.test(place));
+}
+
+/** In and out together, by the same answer: many speak for cable or card. */
+export function errorsIn(output: string, device: string): number {
+  const own = output.split(/^\d+: /m).find((part) => part.split(/[@:]/, 1)[0] === device) ?? '';
+  return [...own.matchAll(/^ +[RT]X: .*\n *\d+ +\d+ +(\d+)/gm)].reduce((sum, [, errors]) => sum + Number(errors), 0);
 }

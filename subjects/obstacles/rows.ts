@@ -9,6 +9,7 @@ import { asideOf, isStray } from './volume.js';
  */
 export const obstacleRows = (services: () => readonly Service[]): readonly CommandRow[] => [
   ...filterRows(services),
+  ...nftRows(services),
   ...queueRows(services),
   ...moveRows(services),
   ...reloadRows,
@@ -81,5 +82,19 @@ const filterRows = (services: () => readonly Service[]): readonly CommandRow[] =
   }));
 
 const CHANGE = /^(?:sudo -n )?iptables -w -t (\w+) (-D|-I) (\w+) (?:\d+ )?(-.*)$/;
+
+/** One rule of nftables, deleted or put back. A handle does not tell whether its rule drops or lets in, so both may cut a host off. */
+const nftRows = (services: () => readonly Service[]): readonly CommandRow[] =>
+  ['sudo', 'nft'].map((program) => ({
+    program,
+    classify({ words }, host) {
+      if (words.some(({ dynamic, multi }) => dynamic || multi) || !NFT_CHANGE.test(textOf(words))) return null;
+      const nodes = nodesOn(services(), host);
+      return { kind: 'mutate', influence: { touches: nodes, takesAway: nodes }, reversible: true, restorative: false };
+    },
+  }));
+
+const NFT_CHANGE =
+  /^(?:sudo -n )?nft (?:delete rule(?: \w[\w.-]*){3} handle \d+|(?:add|insert) rule(?: [\w!][\w./:,=-]*)+ (?:drop|reject(?: \w[\w-]*)*))$/;
 
 const textOf = (words: readonly Word[]): string => words.map(({ text }) => text).join(' ');

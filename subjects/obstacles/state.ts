@@ -2,6 +2,7 @@ import type { ShellCall } from '../../src/domain/query.js';
 import type { Service } from '../processes/manager.js';
 import { type FilterRule, lossyRulesIn } from './filter-rule.js';
 import { ASK_LINKS, FIND_RESETS, type UnsteadyLink, unsteadyLinksIn } from './link.js';
+import { LIST_NFT, NFT } from './nft-rule.js';
 import { ASK_PRESSURE, pressureIn } from './pressure.js';
 import { type SlowQueue, slowQueuesIn } from './queue.js';
 import { ASK_ROUND_TRIPS, type RoundTrips, roundTripsIn } from './round-trips.js';
@@ -36,7 +37,14 @@ export const askHostState = (
 ): ShellCall => ({
   kind: 'shell',
   host,
-  command: `ps -ww -o args= -C ${programs.join()}; ${sudo ? 'sudo -n ' : ''}iptables-save -c && echo COMMIT; /sbin/tc qdisc show; ${ASK_ROUND_TRIPS}; ${ASK_PRESSURE}; ${ASK_LINKS}; ${ASK_SETTINGS}; df -Pk`,
+  command: `ps -ww -o args= -C ${programs.join()}; ${sudo ? 'sudo -n ' : ''}iptables-save -c && echo COMMIT; ls ${NFT}; /sbin/tc qdisc show; ${ASK_ROUND_TRIPS}; ${ASK_PRESSURE}; ${ASK_LINKS}; ${ASK_SETTINGS}; df -Pk`,
+});
+
+/** Rules that `iptables-save` does not show; of a host that has `nft`. */
+export const askNft = ({ host, sudo }: Pick<Service, 'host' | 'sudo'>): ShellCall => ({
+  kind: 'shell',
+  host,
+  command: `${sudo ? 'sudo -n ' : ''}${LIST_NFT}`,
 });
 
 /** What may have filled a volume. */
@@ -50,7 +58,7 @@ export const askForStrays = (host: string, volume: Volume): ShellCall => ({
 export const askWhoFilters = (host: string): ShellCall => ({
   kind: 'shell',
   host,
-  command: 'grep -rls iptables /etc/systemd/system /etc/cron.d',
+  command: 'grep -rls -e iptables -e "nft " /etc/systemd/system /etc/cron.d',
 });
 
 /** What takes an interface down again and again. */

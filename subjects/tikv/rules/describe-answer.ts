@@ -2,6 +2,7 @@ import type { Target } from '../../../src/domain/ids.js';
 import type { Call } from '../../../src/domain/query.js';
 import { counted } from '../../../src/domain/story.js';
 import { type FilterRule, lossyRulesIn, ruleWords } from '../../obstacles/filter-rule.js';
+import { LIST_NFT, lossyNftRulesIn } from '../../obstacles/nft-rule.js';
 import type { ProcessManager } from '../../processes/manager.js';
 import { type ProcessStatus, statusWords } from '../../processes/status.js';
 
@@ -14,6 +15,8 @@ export const describeAnswerOf =
     if (call.kind === 'http') return call.method === 'GET' ? describeHttp(call.api, call.path, body) : null;
     const filter = call.command.includes('iptables-save') ? lossyRulesIn(body) : null;
     if (filter) return filterWords(filter);
+    const ofNft = call.command.endsWith(LIST_NFT) ? lossyNftRulesIn(body) : [];
+    if (ofNft.length > 0) return filterWords(ofNft);
     const answer = manager.read(call, body);
     switch (answer?.kind) {
       case 'status':
@@ -39,7 +42,7 @@ const filterWords = (rules: readonly FilterRule[]): string =>
   rules.length === 0
     ? 'no packet-filter rule that loses packets'
     : `${counted(rules.length, 'packet-filter rule')} that ${rules.length === 1 ? 'loses' : 'lose'} packets: ${rules
-        .map((rule) => `${ruleWords(rule)} (${rule.packets} packets)`)
+        .map((rule) => ruleWords(rule) + (rule.packets === null ? '' : ` (${rule.packets} packets)`))
         .join('; ')}`;
 
 /** `tikv-2 exited 137, died` */

@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { holdsAfterS, isFlapping, linkWords, resetsIn, type UnsteadyLink } from '../../obstacles/link.js';
+import { errorsIn, holdsAfterS, isFlapping, linkWords, resetsIn, type UnsteadyLink } from '../../obstacles/link.js';
 import { askHostState, askWhoResets } from '../../obstacles/state.js';
 import type { Service } from '../../processes/manager.js';
 import type { Assessment, Facts, Suspect } from '../../protocol.js';
@@ -32,7 +32,8 @@ export function linkFlapping({ node, host, sudo }: Service, picture: TikvPicture
       const owner = facts.answer(origin);
       const [reset] = owner ? resetsIn(owner.body) : [];
       const by = reset === undefined ? '' : `; ${reset}`;
-      const words = `${linkWords(node, flapping)}${by}`;
+      const errors = errorsIn(owner?.body ?? '', flapping.device);
+      const words = `${linkWords(node, flapping)}${errors > 0 ? `; errors on it: ${errors}` : ''}${by}`;
       return {
         ...supported(0.97, words, { for: [...ids, owner?.evidence.id ?? null] }),
         returnsWithinMs: steadyAfterMs(facts.picture, flapping),

@@ -1,11 +1,12 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { ShellCall } from '../../../src/domain/query.js';
-import { askHostState, askWhoFilters } from '../../obstacles/state.js';
+import { askHostState, askNft, askWhoFilters } from '../../obstacles/state.js';
 import type { Cure, Suspect } from '../../protocol.js';
 import { open, refuted, supported, undecided } from '../../verdicts/assessment.js';
 import { targetOf } from '../actions/obstacles.js';
 import type { CauseName } from '../causes.js';
 import { type Obstacle, type ObstacleKind, obstaclesAt, whereObstructed } from '../picture/obstacles.js';
+import { hostStateOf } from '../picture/volumes.js';
 import type { TikvPicture } from '../picture.js';
 import { PROGRAMS } from '../processes.js';
 import { flappingLinkOf, linkFlapping, mayFlap } from './flapping-suspect.js';
@@ -25,8 +26,9 @@ export function withObstacles(
   const unit = picture.units?.find((one) => one.node === node);
   if (!unit || !picture.hosts) return suspects;
   const look = askHostState(unit, PROGRAMS);
+  const isOfNft = hostStateOf(picture, node)?.filter?.some(({ nft }) => nft);
   return [
-    suspectFor('packet-filter', { node, picture, look }),
+    suspectFor('packet-filter', { node, picture, look: isOfNft ? askNft(unit) : look }),
     suspectFor('slow-queue', { node, picture, look }),
     linkFlapping(unit, picture),
     ...suspects.map((suspect) =>

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { isFlapping, linkWords, resetsIn, unsteadyLinksIn } from '../../../subjects/obstacles/link.js';
+import { errorsIn, isFlapping, linkWords, resetsIn, unsteadyLinksIn } from '../../../subjects/obstacles/link.js';
 
 const NOW = 1_798_104_600;
 
@@ -54,4 +54,11 @@ ExecStopPost=+/sbin/ip link set eth0 down
     '/run/systemd/system/systemd-networkd.service.d/50-limits.conf: ExecStopPost=+/sbin/ip link set eth0 down',
     '/etc/cron.d/net: */5 * * * * root ifdown eth0; ifup eth0',
   ]);
+});
+
+it('errors of an interface are counted in both ways, and are no setting that resets it', () => {
+  const of = (name: string, errors: number) =>
+    `2: ${name}: <UP> mtu 1500\n${['RX', 'TX'].map((way) => `    ${way}:  bytes packets errors dropped\n     900   10   ${errors}   7\n`).join('')}`;
+  const answer = of('eth0@if9', 21) + of('eth01', 500);
+  expect([errorsIn(answer, 'eth0'), errorsIn(answer, 'eth1'), resetsIn(answer)]).toEqual([42, 0, []]);
 });
