@@ -1,4 +1,4 @@
-import type { EvidenceId, Target } from '../../src/domain/ids.js';
+import { between, type EvidenceId, type Instant, type Target } from '../../src/domain/ids.js';
 import type { Assessment } from '../protocol.js';
 import { open, refuted, supported, tooEarly } from '../verdicts/assessment.js';
 import { crashWords } from './relapse.js';
@@ -35,6 +35,22 @@ export function assessFrozen({ node, host, doesAnswer, pictureId }: NodeFacts): 
   if (host.value.state === 'exited') return refuted(words, { against: [host.id] });
   if (doesAnswer) return refuted(`${words} and it answers our client`, { against: [host.id, pictureId] });
   return open(0.4, `${words}, but it does not answer our client`, { for: [pictureId] });
+}
+
+/** A process may take so long from its start to its first answer. */
+const STARTING_MS = 15_000;
+
+/** Its process runs, and nothing of it gets here. `at`: of the picture. */
+export function assessCutOff({ node, host, doesAnswer, pictureId }: NodeFacts, at: Instant): Assessment {
+  if (doesAnswer) return refuted(`${node} answers our client`, { against: [pictureId] });
+  if (!host.value) return open(0.3, host.why);
+  const { state, startedAt } = host.value;
+  const words = `the host shows ${node} ${statusWords(host.value)}`;
+  if (state !== 'running') return refuted(words, { against: [host.id] });
+  // The clock of the host may be ahead.
+  if (startedAt !== null && Math.abs(between(startedAt, at)) < STARTING_MS)
+    return tooEarly(0.4, `${words}, which has just started`, { for: [host.id] });
+  return supported(0.8, `${words}, and it does not answer our client`, { for: [host.id, pictureId] });
 }
 
 /** Somebody stopped it. */

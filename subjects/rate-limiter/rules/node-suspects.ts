@@ -1,5 +1,5 @@
-import type { Target } from '../../../src/domain/ids.js';
-import { assessDead, assessFrozen, assessStopped, type NodeFacts } from '../../processes/assess.js';
+import type { Instant, Target } from '../../../src/domain/ids.js';
+import { assessCutOff, assessDead, assessFrozen, assessStopped, type NodeFacts } from '../../processes/assess.js';
 import { LABCTL } from '../../processes/labctl.js';
 import { crashWords } from '../../processes/relapse.js';
 import { statusWords } from '../../processes/status.js';
@@ -16,9 +16,13 @@ type LimiterSuspect = Suspect<LimiterPicture>;
 /** Everything that keeps one node from answering, the likeliest first. They exclude each other. */
 export function nodeSuspects(node: Target): readonly LimiterSuspect[] {
   const { status, log } = processOf(node);
-  const suspect = (name: string, claim: string, assess: (facts: NodeFacts) => Assessment): LimiterSuspect => ({
+  const suspect = (
+    name: string,
+    claim: string,
+    assess: (facts: NodeFacts, at: Instant) => Assessment,
+  ): LimiterSuspect => ({
     ...{ cause: { class: name, target: node }, claim, looks: [status] },
-    assess: (facts) => assess(factsOf(facts, node)),
+    assess: (facts) => assess(factsOf(facts, node), facts.picture.at),
   });
   return [
     { ...suspect('process-dead', `the process of ${node} died`, assessDead), cure: start(node) },
@@ -62,14 +66,6 @@ function assessLoop(facts: LimiterFacts, node: Target): Assessment {
   const log = toldLog(facts, LABCTL, processOf(node).log);
   const last = log.value?.lines.at(-1)?.slice(0, 200) ?? log.why;
   return supported(0.95, `${words}, ${crash}; its log: ${last}`, { for: [host.id, log.id] });
-}
-
-function assessCutOff({ node, host, doesAnswer, pictureId }: NodeFacts): Assessment {
-  if (doesAnswer) return refuted(`${node} answers`, { against: [pictureId] });
-  if (!host.value) return open(0.3, host.why);
-  const words = `the host shows ${node} ${statusWords(host.value)}`;
-  if (host.value.state !== 'running') return refuted(words, { against: [host.id] });
-  return supported(0.8, `${words}, and it does not answer`, { for: [host.id, pictureId] });
 }
 
 const start = (node: Target): Cure => ({

@@ -1,6 +1,6 @@
 import { NOT_AVAILABLE } from '../../../src/domain/evidence.js';
 import type { Target } from '../../../src/domain/ids.js';
-import { assessDead, assessFrozen, assessStopped } from '../../processes/assess.js';
+import { assessCutOff, assessDead, assessFrozen, assessStopped } from '../../processes/assess.js';
 import { crashWords } from '../../processes/relapse.js';
 import { statusWords } from '../../processes/status.js';
 import type { Assessment, Suspect } from '../../protocol.js';
@@ -52,7 +52,9 @@ export function nodeSuspects(node: Target, picture: RedisPicture): readonly Redi
       ...suspect('crash-loop', `${node} ends by itself soon after each start`, (facts) => assessLoop(facts, node)),
       looks: [status, log],
     },
-    suspect('cut-off', `${node} runs, but does not answer here`, (facts) => assessCutOff(facts, node)),
+    suspect('cut-off', `${node} runs, but does not answer here`, (facts) =>
+      assessCutOff(factsOf(facts, node), facts.picture.at),
+    ),
     suspect('access-refused', `${node} does not let Medic in`, (facts) => assessAccess(facts, node)),
     suspect('slow-commands', `a script keeps the clients of ${node} waiting`, (facts) => assessBusy(facts, node)),
   ];
@@ -108,15 +110,6 @@ function assessLoop(facts: RedisFacts, node: Target): Assessment {
   return supported(0.95, `${words}, ${crash}; its log: ${log.value?.lines.at(-1)?.slice(0, 200) ?? log.why}`, {
     for: [host.id, log.id],
   });
-}
-
-function assessCutOff(facts: RedisFacts, node: Target): Assessment {
-  const { host, doesAnswer, pictureId } = factsOf(facts, node);
-  if (doesAnswer) return refuted(`${node} answers our client`, { against: [pictureId] });
-  if (!host.value) return open(0.3, host.why);
-  const words = `the host shows ${node} ${statusWords(host.value)}`;
-  if (host.value.state !== 'running') return refuted(words, { against: [host.id] });
-  return supported(0.8, `${words}, and it does not answer our client`, { for: [host.id, pictureId] });
 }
 
 function assessAccess({ picture, pictureId }: RedisFacts, node: Target): Assessment {

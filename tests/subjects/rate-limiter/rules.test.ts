@@ -50,6 +50,16 @@ describe('the rules for a rate limiter', () => {
     expect(explained(picture({ nodes }))).toEqual(['process-frozen/limiter-0 > resume-node limiter-0']);
   });
 
+  it.each([
+    [3, []],
+    [60, ['cut-off/limiter-0']],
+  ])('explain the silence of a node that started %d s ago by %j', (seconds, causes) => {
+    const startedAt = new Date(Date.parse(AT) - 1_000 * seconds).toISOString();
+    expect(explained(picture({ nodes: [silent('limiter-0', { ...RUNNING, startedAt }), node('limiter-1')] }))).toEqual(
+      causes,
+    );
+  });
+
   it('find the caches behind slow decisions, and not a lack of nodes', () => {
     const nodes = [node('limiter-0', FULL), node('limiter-1', FULL), node('limiter-2')];
     expect(explained(picture({ nodes, ...served([tenant('acme', { failed: 4 })], 400) }))).toEqual([
