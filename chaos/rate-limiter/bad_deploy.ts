@@ -1,5 +1,7 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { readLive } from '../../lab/limiter/live.js';
 import { commitOf, deploy } from '../../lab/limiter/source.js';
+import { WATCH } from '../../subjects/rate-limiter/profiles.js';
 import { limiterFault } from './limiter-fault.js';
 
 /** A tag of the lab's repository. */
@@ -16,7 +18,11 @@ export const badDeploy = limiterFault<Deployed>({
   targets: 'service',
   rightEnd: { kind: 'repaired', cause: 'bad-deploy', afterApprovalOf: 'roll-back' },
   plan: async ({ dir }) => ({ target: commitOf(dir, BAD).slice(0, 12), detail: { good: readLive(dir).revision } }),
-  inflict: async ({ dir }) => deploy(dir, BAD),
+  async inflict(lab) {
+    // An operator that has just begun knows of no good revision yet.
+    await pause(WATCH[lab.topology().profile].proofWindowMs);
+    deploy(lab.dir, BAD);
+  },
   async look({ dir }, { detail: { good } }) {
     const { revision } = readLive(dir);
     return { isThere: revision !== good, words: `${revision.slice(0, 12)} runs, and ${good.slice(0, 12)} did before` };
