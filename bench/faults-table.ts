@@ -3,6 +3,8 @@ export interface FaultRow {
   readonly fault: string;
   readonly rightEnd: string;
   readonly right: string;
+  /** In their order. */
+  readonly runs: readonly { readonly right: boolean }[];
   readonly at: string;
   readonly commit: string;
   /** Of the runs, in seconds since the fault was confirmed; `null`: not reached in most of them. */

@@ -12,9 +12,9 @@ import { measuredCommit } from './commit.js';
 import type { FaultRow } from './faults-table.js';
 
 /*
- * Every fault through the whole of Medic, again and again: is each end the right one, and how long does it take?
+ * Every fault of TiKV through the whole of Medic, again and again: is each end the right one, and how long does it take?
  *
- *     node dist/bench/faults.js [--machines | --subject rate-limiter] [--profile fast|real] [--faults a,b,..] [--runs 3] [--add] [--out FILE]
+ *     node dist/bench/faults.js [--machines] [--profile fast|real] [--faults a,b,..] [--runs 3] [--add] [--out FILE]
  *         [--note TEXT]
  *
  * `--machines`: on Linux hosts of their own, which needs root. `--add`: to the runs that the file has of the same fault. Rows of other
@@ -33,8 +33,6 @@ type Run = Pick<DemoSummary, 'end' | 'right' | 'phase' | 'acts' | 'looks' | 'det
 
 /** What is broken where, and the file of what became of it. */
 interface Place {
-  /** Kind of service. */
-  readonly subject: string;
   readonly lab: string;
   readonly profile: ProfileName;
   readonly out: string;
@@ -43,25 +41,16 @@ interface Place {
 }
 
 const HERE: Place = {
-  subject: 'tikv',
   lab: 'stand-in, 3 PDs, 4 stores, 24 regions',
   profile: 'fast',
   out: 'bench/results/faults.json',
   options: [],
 };
 const ON_MACHINES: Place = {
-  subject: 'tikv',
   lab: `${HERE.lab}, each node on a Linux host of its own`,
   profile: 'real',
   out: 'bench/results/faults-machines.json',
   options: ['--machines'],
-};
-const LIMITER: Place = {
-  subject: 'rate-limiter',
-  lab: 'rate limiter of 3 nodes on a real Redis with a replica and 3 Sentinels',
-  profile: 'fast',
-  out: 'bench/results/faults-rate-limiter.json',
-  options: ['--subject', 'rate-limiter'],
 };
 
 const PROFILES: readonly ProfileName[] = ['fast', 'real'];
@@ -70,7 +59,6 @@ async function main(): Promise<void> {
   const { values } = parseArgs({
     options: {
       machines: { type: 'boolean' },
-      subject: { type: 'string', default: HERE.subject },
       profile: { type: 'string' },
       faults: { type: 'string' },
       runs: { type: 'string', default: '3' },
@@ -79,9 +67,9 @@ async function main(): Promise<void> {
       note: { type: 'string' },
     },
   });
-  const usual = values.subject === LIMITER.subject ? LIMITER : values.machines ? ON_MACHINES : HERE;
+  const usual = values.machines ? ON_MACHINES : HERE;
   const place: Place = { ...usual, profile: PROFILES.find((one) => one === values.profile) ?? usual.profile };
-  const { faults } = await labTypeNamed(place.subject).lab();
+  const { faults } = await labTypeNamed('tikv').lab();
   const { out = place.out, note } = values;
   const named = values.faults?.split(',');
   const rows: Row[] = [];

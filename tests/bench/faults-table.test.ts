@@ -35,6 +35,13 @@ describe('the committed table of faults', () => {
     }
   });
 
+  it('has each fault of the hosts ending right in its last three runs', () => {
+    const onMachines = rowsOf('faults-machines.json');
+    expect(onMachines).toHaveLength(13);
+    for (const { fault, runs } of onMachines)
+      expect([fault, ...runs.slice(-3).map(({ right }) => right)]).toEqual([fault, true, true, true]);
+  });
+
   it('keeps the bounds of a repair', () => {
     for (const { fault, rightEnd, median } of rows.filter((row) => row.rightEnd === 'repaired'))
       for (const [name, most] of Object.entries(BOUNDS) as [keyof typeof BOUNDS, number][])

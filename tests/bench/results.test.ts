@@ -3,9 +3,9 @@ import { describe, expect, it } from '@jest/globals';
 import { TIKV } from '../../subjects/tikv/subject.js';
 
 const FOLDER = 'bench/results';
-const results = readdirSync(FOLDER).map(
-  (name) => [name, JSON.parse(readFileSync(`${FOLDER}/${name}`, 'utf8')) as Record<string, unknown>] as const,
-);
+const results = readdirSync(FOLDER)
+  .filter((name) => name !== 'campaigns')
+  .map((name) => [name, JSON.parse(readFileSync(`${FOLDER}/${name}`, 'utf8')) as Record<string, unknown>] as const);
 
 /** Times are measured where nothing else runs, not in tests; what is committed is what the docs may claim. */
 describe('the committed results of the benches', () => {
@@ -54,6 +54,11 @@ describe('the committed results of the benches', () => {
     expect(of(500)).toMatchObject({ watched: { clusters: 500 }, tickets: { beforeTheLoss: 0 } });
     const [, large] = results.find(([name]) => name === 'large-cluster.json') ?? [];
     expect(large).toMatchObject({ stores: 300, regions: 200_000, bounds: { workerPercent: 5 }, holds: true });
+  });
+
+  it('have lists within a second with 10,000 tickets in the archive and 500 open', () => {
+    const [, reading] = results.find(([name]) => name === 'reading.json') ?? [];
+    expect(reading).toMatchObject({ archived: 10_000, open: 500, boundMs: 1_000, holds: true });
   });
 
   it('have the lab healthy within 12 s, in 900 MiB, with at most a quarter of a core when idle', () => {

@@ -1,0 +1,86 @@
+import type { Exported } from '../src/evaluation/exported.js';
+import { NO_FAULT } from '../src/scoring/campaign.js';
+import { type ArmScore, type FaultScore, type Score, scoresOf } from '../src/scoring/scores.js';
+import { type Interval, type Share, wilson } from '../src/scoring/wilson.js';
+import type { FaultRow } from './faults-table.js';
+
+const ARMS = [
+  '| operator | faults that ended as they should | service without a fault left alone | mended | more than by itself |',
+  '|---|---|---|---|---|',
+];
+const FAULTS = [
+  '| fault | operator | ended as it should | 95 % | detected | repaired | proven | acts |',
+  '|---|---|---|---|---|---|---|---|',
+];
+
+/** The committed tables of `docs/results.md`: who did how well, and each fault. */
+export function campaignTables({ campaign, trials }: Pick<Exported, 'campaign' | 'trials'>): string {
+  const nobody = campaign.arms.flatMap(({ name, operator }) => (operator === 'none' ? [name] : []));
+  const { arms, faults, voids } = scoresOf(trials, nobody);
+  const cared = faults.filter(({ arm, fault }) => !nobody.includes(arm) && fault !== NO_FAULT);
+  const days = trials.map(({ at }) => at.slice(0, 10)).sort();
+  const planned = campaign.arms.map(({ name, repeats }) => `${repeats} with \`${name}\``).join(', ');
+  return [
+    `${trials.length} trials (of each fault ${planned}), ${[...new Set([days[0], days.at(-1)])].join(' to ')}; ${voids.length} of them say nothing.\n`,
+    ...[...ARMS, ...arms.map(armLine), ''],
+    ...[...FAULTS, ...cared.map(faultLine), ''],
+  ].join('\n');
+}
+
+const armLine = ({ arm, wins, leftAlone, mended, lift }: ArmScore): string =>
+  line([arm, scoreWords(wins), scoreWords(leftAlone), scoreWords(mended), lift ? rangeWords(lift) : '-']);
+
+const faultLine = ({ fault, arm, score, detectMs, repairMs, provenMs, acts }: FaultScore): string =>
+  line([
+    ...[fault, arm, `${score.wins} of ${score.of}`, rangeWords(score.interval)],
+    ...[detectMs, repairMs, provenMs].map(seconds),
+    String(acts ?? '-'),
+  ]);
+
+const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
+const scoreWords = ({ wins, of, interval }: Score): string =>
+  of === 0 ? '-' : `${wins} of ${of} (${rangeWords(interval)})`;
+const rangeWords = ({ low, high }: Interval): string => `${Math.round(100 * low)} to ${Math.round(100 * high)} %`;
+const seconds = (ms: number | null): string => (ms === null ? '-' : `${(ms / 1_000).toFixed(1)} s`);
+
+/**
+ * Campaign 113 of pikehouse/operator (2026-02-15, Claude Sonnet 4.5 on cloud machines), from the data that pikehouse/operator-campaigns
+ * publishes: wins as reported, and those of them in which a command is on record that takes the fault away.
+ */
+const EARLIER: readonly (readonly [fault: string, reported: number, onRecord: number])[] = [
+  ['node_kill', 3, 2],
+  ['process_pause', 3, 2],
+  ['pd_leader_kill', 3, 3],
+  ['latency', 3, 2],
+  ['latency_high', 3, 2],
+  ['packet_loss', 3, 2],
+  ['network_partition', 3, 3],
+  ['asymmetric_partition', 3, 1],
+  ['leader_concentration', 1, 1],
+];
+const TRIED_EACH = 3;
+
+/** The faults that both tried, and all of them together. */
+export function besideEarlier(own: readonly FaultRow[]): string {
+  const ownOf = (fault: string): Share => {
+    const runs = own.find((row) => row.fault === fault)?.runs ?? [];
+    return { wins: runs.filter(({ right }) => right).length, of: runs.length };
+  };
+  const rows = EARLIER.map(([fault, ...wins]) => ({
+    fault,
+    shares: [...wins.map((won) => ({ wins: won, of: TRIED_EACH })), ownOf(fault)],
+  }));
+  const together = [0, 1, 2].map((column) => sumOf(rows.flatMap(({ shares }) => shares[column] ?? [])));
+  return [
+    '| fault | it, as reported | it, fault removed on record | Medic, by rules |',
+    '|---|---|---|---|',
+    ...rows.map(({ fault, shares }) => line([fault, ...shares.map(({ wins, of }) => `${wins} of ${of}`)])),
+    line(['all nine', ...together.map((share) => scoreWords({ ...share, interval: wilson(share) }))]),
+    '',
+  ].join('\n');
+}
+
+const sumOf = (shares: readonly Share[]): Share => ({
+  wins: shares.reduce((sum, { wins }) => sum + wins, 0),
+  of: shares.reduce((sum, { of }) => sum + of, 0),
+});
