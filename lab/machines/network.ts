@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { MedicError } from '../../src/domain/errors.js';
 import { system } from './system.js';
@@ -52,7 +52,10 @@ export async function removeBridge(dir: string): Promise<void> {
   const bridge = bridgeOf(dir);
   while (await succeeds('iptables', ['--wait', '-C', ...rule(bridge)]))
     await system('iptables', ['--wait', '-D', ...rule(bridge)]);
-  if (existsSync(`/sys/class/net/${bridge}`)) await system('ip', ['link', 'delete', bridge]);
+  if (!existsSync(`/sys/class/net/${bridge}`)) return;
+  // The kernel takes its time over the links of machines that were killed, and the next ones need their names.
+  for (const link of readdirSync(`/sys/class/net/${bridge}/brif`)) await succeeds('ip', ['link', 'delete', link]);
+  await system('ip', ['link', 'delete', bridge]);
 }
 
 const succeeds = (program: string, args: readonly string[]): Promise<boolean> =>
