@@ -11,14 +11,15 @@ const SPARE = 100;
  */
 export const watchSlots = (subjects: number): Slots => ({
   maxConcurrentActivityTaskExecutions: subjects + SPARE,
-  maxConcurrentActivityTaskPolls: 10,
+  // Polls of a worker that sleeps or is cut off stay open, and each would swallow a watch for one more heartbeat.
+  maxConcurrentActivityTaskPolls: 1,
 });
 
 /** Beyond so many subjects their beats are the larger part of what a server on one machine writes. */
 const FEW = 20;
 
-/** After so long without a beat the worker of a watch counts as dead: a few are taken up again sooner than many. */
-export const watchHeartbeatMs = (subjects: number): number => (subjects <= FEW ? 5_000 : 20_000);
+/** After so long without a beat the worker of a watch counts as dead: a few are taken up again sooner than many. Two are over within 30 s. */
+export const watchHeartbeatMs = (subjects: number): number => (subjects <= FEW ? 5_000 : 12_000);
 
 /**
  * Workflows that are kept in memory: patrol, desk and a ticket of each subject, so that trouble everywhere at once does not replay

@@ -6,7 +6,7 @@ it.each([1, 101, 1_000])('each of %i subjects has a slot of its own to be watche
 });
 
 it('a few subjects are taken up again within seconds of a death, many beat less often', () => {
-  expect([watchHeartbeatMs(1), watchHeartbeatMs(200)]).toEqual([5_000, 20_000]);
+  expect([watchHeartbeatMs(1), watchHeartbeatMs(200)]).toEqual([5_000, 12_000]);
 });
 
 it('patrol, desk and a ticket of each subject stay in memory, up to a bound', () => {
