@@ -16,6 +16,7 @@ import { createTikvEyes } from '../observe/eyes.js';
 import { createFleetEyes, type FleetEyes, type FleetEyesOptions, type Found } from '../observe/fleet-eyes.js';
 import { gentlenessOf } from '../observe/gently.js';
 import type { HttpAccess } from '../observe/http.js';
+import { withMemberData } from '../observe/member-data.js';
 import type { TikvPicture } from '../picture.js';
 import { PROGRAMS, servicesManager } from '../processes.js';
 import { PROFILES } from '../profiles.js';
@@ -80,6 +81,7 @@ async function openEyes(
     const told = () =>
       clients?.reading((address) => inventory.stores.find((one) => one.address === address)?.name ?? null);
     const units = unitsOf(inventory, known);
+    const members = units.filter(({ node }) => inventory.pd.some(({ name: member }) => member === node));
     return createTikvEyes({
       inventory,
       profile,
@@ -93,7 +95,7 @@ async function openEyes(
               ? hostless
               : ONLY_FOR_TICKETS,
           signal,
-        }),
+        }).then((statusOf) => withMemberData(statusOf, members, { ...reached, signal })),
       probe: { reading: () => told()?.probe ?? { ...silent, observedAt: instant(now()) } },
       ...(clients && { clients: { reading: () => told()?.clients ?? silent } }),
       lookOnHosts: (services, signal) =>
