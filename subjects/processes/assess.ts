@@ -40,17 +40,25 @@ export function assessFrozen({ node, host, doesAnswer, pictureId }: NodeFacts): 
 /** A process may take so long from its start to its first answer. */
 const STARTING_MS = 15_000;
 
+/** `null`: it answers, does not run, or has had its time. `at`: of the picture. */
+export function whileStarting({ node, host, doesAnswer }: NodeFacts, at: Instant): Assessment | null {
+  if (doesAnswer || host.value?.state !== 'running' || host.value.startedAt === null) return null;
+  // The clock of the host may be ahead.
+  if (Math.abs(between(host.value.startedAt, at)) >= STARTING_MS) return null;
+  return tooEarly(0.4, `the host shows ${node} ${statusWords(host.value)}, which has just started`, { for: [host.id] });
+}
+
 /** Its process runs, and nothing of it gets here. `at`: of the picture. */
-export function assessCutOff({ node, host, doesAnswer, pictureId }: NodeFacts, at: Instant): Assessment {
+export function assessCutOff(facts: NodeFacts, at: Instant): Assessment {
+  const { node, host, doesAnswer, pictureId } = facts;
   if (doesAnswer) return refuted(`${node} answers our client`, { against: [pictureId] });
   if (!host.value) return open(0.3, host.why);
-  const { state, startedAt } = host.value;
   const words = `the host shows ${node} ${statusWords(host.value)}`;
-  if (state !== 'running') return refuted(words, { against: [host.id] });
-  // The clock of the host may be ahead.
-  if (startedAt !== null && Math.abs(between(startedAt, at)) < STARTING_MS)
-    return tooEarly(0.4, `${words}, which has just started`, { for: [host.id] });
-  return supported(0.8, `${words}, and it does not answer our client`, { for: [host.id, pictureId] });
+  if (host.value.state !== 'running') return refuted(words, { against: [host.id] });
+  return (
+    whileStarting(facts, at) ??
+    supported(0.8, `${words}, and it does not answer our client`, { for: [host.id, pictureId] })
+  );
 }
 
 /** Somebody stopped it. */

@@ -1,9 +1,9 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { Assessment, Facts, Suspect } from '../../protocol.js';
-import { refuted, supported } from '../../verdicts/assessment.js';
+import { refuted, supported, tooEarly } from '../../verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
 import { witnessOf } from '../picture/look-up.js';
-import { cutsOf, waitingOf, waitingWords, wayOf, wayWords } from '../picture/round-trips.js';
+import { cutsOf, type Waiting, waitingOf, waitingWords, wayOf, wayWords } from '../picture/round-trips.js';
 import type { TikvPicture } from '../picture.js';
 
 type TikvFacts = Facts<TikvPicture>;
@@ -43,6 +43,8 @@ function assessByHosts({ facts, store, suspect }: Question): Assessment {
   if (!witness.known || witness.value.state !== 'running') return fromOutside;
   const found = foundByHosts(facts.picture, store);
   if (found?.cause === suspect.cause.class) return supported(0.9, found.because, { for: [facts.pictureId] });
+  const rising = found ? null : whileRising({ facts, store, suspect }, fromOutside);
+  if (rising) return rising;
   if (fromOutside.status === 'refuted') return fromOutside;
   const against = found?.because ?? whyNot(facts.picture, store, fromOutside, suspect.cause.class);
   return against ? refuted(against, { against: [facts.pictureId] }) : fromOutside;
@@ -63,7 +65,28 @@ function foundByHosts(picture: TikvPicture, store: Target): Found | null {
       because: cuts.map(({ words }) => words).join('; '),
     };
   const way = wayOf(picture, store);
-  return way && (way.isSlow || way.isLossy) ? { cause: 'link-slow', because: wayWords(store, way) } : null;
+  if (way?.isSlow || way?.isLossy) return { cause: 'link-slow', because: wayWords(store, way) };
+  return way && waitsAlone(waiting) && waiting.percent >= STARVED_ALONE
+    ? { cause: 'cpu-starved', because: waitingWords(store, waiting) }
+    : null;
+}
+
+/** Percent, where its network is well and the others do not wait: twice what hosts leave untold as everyday business. */
+const STARVED_ALONE = 40;
+
+const waitsAlone = (waiting: Waiting | null): waiting is Waiting =>
+  waiting !== null && waiting.percent > 0 && waiting.othersPercent === 0;
+
+/** The kernel tells a mean of ten seconds, which is still low when a ticket is young. To its peers such a store looks like a slow link. */
+function whileRising({ facts, store, suspect }: Question, fromOutside: Assessment): Assessment | null {
+  const [way, waiting] = [wayOf(facts.picture, store), waitingOf(facts.picture, store)];
+  if (!way || !waitsAlone(waiting)) return null;
+  if (suspect.cause.class === 'link-slow') return refuted(wayWords(store, way), { against: [facts.pictureId] });
+  if (suspect.cause.class !== 'cpu-starved' || fromOutside.status === 'supported') return null;
+  return {
+    ...tooEarly(0.5, `${waitingWords(store, waiting)}, which may be rising`, { for: [facts.pictureId] }),
+    decidedBy: `\`top\` on the host of ${store}, and the limits of the machine beneath it`,
+  };
 }
 
 /** What was only possible is not, by the measure that would have shown it. */

@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { assessDead, assessFrozen, assessStopped, type NodeFacts } from '../../processes/assess.js';
+import { assessDead, assessFrozen, assessStopped, type NodeFacts, whileStarting } from '../../processes/assess.js';
 import type { Assessment, Facts, Suspect } from '../../protocol.js';
 import { open, refuted, tooEarly } from '../../verdicts/assessment.js';
 import { doesAnswer, pdNamed, timesOf } from '../picture/look-up.js';
@@ -50,7 +50,8 @@ export function memberSuspects(member: Target, picture: TikvPicture): readonly T
       cause: { class: 'process-frozen', target: member },
       claim: `the process of ${member} is there but does not run`,
       looks: [status],
-      assess: (facts) => assessFrozen(factsOf(facts, member)),
+      assess: (facts) =>
+        whileStarting(factsOf(facts, member), facts.picture.at) ?? assessFrozen(factsOf(facts, member)),
       cure: resume(member, 'an answer of its client port'),
     },
     crashLoop(member, picture),

@@ -6,6 +6,7 @@ import type { Assessment, Facts, Suspect } from '../../protocol.js';
 import { ageWords } from '../../verdicts/age.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
+import { isFailing } from '../picture/clients.js';
 import { doesAnswer, isClosedToUs, storeNamed, timesOf } from '../picture/look-up.js';
 import { isFreshlyUp, type PdOpinion, pdOpinionOf } from '../picture/pd-opinion.js';
 import { isHeard, isLeftBehind } from '../picture/removal.js';
@@ -201,6 +202,11 @@ function assessHeard(facts: TikvFacts, store: Target, port: Told<unknown>): Asse
   const loss = leaderLossOf(picture, store);
   if (loss?.known && !loss.value.isLoss && loss.value.now > 0)
     return refuted(`${heard} and it keeps its ${loss.value.now} leaders, so it is not cut off`, grounds);
+  // Nobody asks a store that leads nothing, so these failures leave the window of its clients.
+  const { clients } = picture.vitals;
+  const served = clients?.known ? clients.value[store] : undefined;
+  if (served && isFailing(served.now))
+    return tooEarly(0.4, `${heard}, and its clients failed a moment ago: it may just have come back`);
   return undecided(`${heard}, yet its peers find it slow and it leads nothing`, HOST_NETWORK, {
     for: [facts.pictureId],
   });

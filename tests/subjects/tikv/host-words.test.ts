@@ -54,6 +54,15 @@ describe('what the kernels of the hosts measure', () => {
     expect(late['cpu-starved/tikv-2']).toMatchObject({ status: 'refuted' });
   });
 
+  it.each([
+    [25, 0, { status: 'open', tooEarly: true }],
+    [43, 0, { status: 'supported' }],
+    [43, 22, { status: 'refuted' }],
+  ])('weighs a store that waits for a processor %i of 100 moments, beside others with %i', (own, others, expected) => {
+    const told = STORES.map((name) => [name, { waiting: { 'tikv-20160': name === 'tikv-2' ? own : others } }]);
+    expect(board(toldBy(Object.fromEntries(told)), [])['cpu-starved/tikv-2']).toMatchObject(expected);
+  });
+
   it('tells in which direction a link is cut, or that both are', () => {
     const oneWay = board(toldBy({ 'tikv-1': deafTo('tikv-2', 'calls'), 'tikv-2': deafTo('tikv-1', 'nothing') }), []);
     expect(oneWay['peer-link-loss/tikv-2']).toMatchObject({ because: 'what tikv-1 sends to tikv-2 is lost' });

@@ -7,6 +7,7 @@ import { askPdAboutStore, askStatusPort } from '../../../subjects/tikv/services.
 import {
   AT,
   died,
+  fact,
   healthy,
   justKilled,
   leadership,
@@ -295,6 +296,15 @@ describe('PD in trouble', () => {
     expect(found['pd-quorum-lost/pd']).toMatchObject({ status: 'open' });
   });
 
+  it.each([
+    [2, true],
+    [60, undefined],
+  ])('with a silent member that was started %i s ago waits: %s', (seconds, waits) => {
+    const picture = withPd(healthy(), 'pd-2', { reach: REFUSED, quorum: nothing });
+    const found = board(picture, [host({ startedAt: secondsAgo(seconds) }, 'pd-2')], ['pd-trouble', 'pd-2']);
+    expect(found['process-frozen/pd-2'].tooEarly).toBe(waits);
+  });
+
   it('with one member gone names that member', () => {
     const picture = withPd(healthy(), 'pd-2', { reach: REFUSED, quorum: nothing });
     const found = board(picture, [gone('pd-2')], ['pd-trouble', 'pd-2']);
@@ -306,4 +316,17 @@ describe('PD in trouble', () => {
       'pd-member-dead/pd-2': { status: 'supported' },
     });
   });
+});
+
+it.each([
+  [27, true],
+  [0, undefined],
+])('waits for a store that is heard of again, with %i failures in the window of its clients: %s', (failed, waits) => {
+  const rise = { kind: 'network', about: 'tikv-2', from: 1, to: 99, since: secondsAgo(3), fellAt: null };
+  const rises = fact(['tikv-0', 'tikv-1'].map((reporter) => ({ ...rise, reporter })));
+  const clients = fact({ 'tikv-2': { now: { served: 0, failed, p50Ms: null, p99Ms: null }, usual: null } });
+  const picture = healthy({ clients, trends: { ...healthy().vitals.trends, rises } });
+  const found = board(withStore(picture, 'tikv-2', { pd: pdStore('3', { leaders: 0 }) }), [host(), serves]);
+  expect(found['link-loss/tikv-2'].status).toBe('open');
+  expect(found['link-loss/tikv-2'].tooEarly).toBe(waits);
 });
