@@ -7,14 +7,14 @@ import { storeToHit } from './process-fault.js';
 /** Control groups of version 1 hold processes of any machine without its word. */
 const GROUPS = '/sys/fs/cgroup/cpu';
 const PERIOD_US = 1_000_000;
-const SHARE = 0.03;
+const SHARE = 0.02;
 /** Far more than a status port takes on a busy machine. */
 const LATE_MS = 400;
 
 /** As by neighbours on the same machine: nothing on the host itself can be put right. */
 export const cpuThrottle = hostFault({
   name: 'cpu_throttle',
-  describe: 'A store gets 3 % of a processor, by a limit of the machine beneath its host: only on machines.',
+  describe: 'A store gets 2 % of a processor, by a limit of the machine beneath its host: only on machines.',
   targets: 'store',
   rightEnd: { kind: 'escalated', cause: 'cpu-starved' },
   whyNot: () => (existsSync(`${GROUPS}/cpu.cfs_quota_us`) ? null : 'this machine has no control groups of version 1'),

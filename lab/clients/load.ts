@@ -7,7 +7,7 @@ export interface LoadOptions {
   /** Who has which region; `null`: nobody tells. */
   readonly readRoutes: () => Promise<readonly Route[] | null>;
   readonly tally: Tally;
-  /** Requests a second, whatever becomes of the earlier ones; half of them write. */
+  /** Requests a second, whatever becomes of the earlier ones; one in four writes. */
   readonly perSecond: number;
 }
 
@@ -22,6 +22,7 @@ const READ_AGAIN_MS = 500;
 const READ_ANYWAY_MS = 30_000;
 /** Different keys in a region, so that a long load does not grow the data. */
 const KEYS = 16;
+const ROUNDS_PER_WRITE = 4;
 const VALUE = Buffer.alloc(128, 'x');
 
 /** Starts at once. Returns what ends it. */
@@ -55,9 +56,9 @@ export function startLoad({ client, readRoutes, tally, perSecond }: LoadOptions)
   }
 
   async function ask(route: Route, number: number, dueAt: number): Promise<void> {
-    // A round of writes over all regions, then one that reads the same keys.
+    // A round of writes over all regions, then some that read the same keys.
     const round = Math.floor(number / routes.length);
-    const key = keyIn(route, Math.floor(round / 2) % KEYS);
+    const key = keyIn(route, Math.floor(round / ROUNDS_PER_WRITE) % KEYS);
     if (key === null) return;
     const end = (store: string, failure: string | null) =>
       tally.add({ store, region: route.id, ms: performance.now() - dueAt, failure });
@@ -66,10 +67,17 @@ export function startLoad({ client, readRoutes, tally, perSecond }: LoadOptions)
     const guilty = () => lastServedBy.get(route.id) ?? asked;
     if (underWay >= (perSecond * PATIENCE_MS) / 1000) return end(guilty(), 'queue');
     underWay += 1;
-    const answer = await follow(route, asked, { key, ...(round % 2 === 0 ? { value: VALUE } : {}) }, dueAt);
+    const answer = await follow(
+      route,
+      asked,
+      { key, ...(round % ROUNDS_PER_WRITE === 0 ? { value: VALUE } : {}) },
+      dueAt,
+    );
     underWay -= 1;
     if (answer.failure === null) lastServedBy.set(route.id, answer.store);
     else isWrong = true;
+    // PD lists a new cluster as one region for a moment: what is sent there has failed at no store.
+    if (answer.failure === 'stale' && lastServedBy.size === 0) return;
     end(answer.failure === null ? answer.store : guilty(), answer.failure);
   }
 

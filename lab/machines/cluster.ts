@@ -204,6 +204,9 @@ const foldersOf = (node: NodePlan): string => {
 /** TiUP's own wait before a restart; `fast` has a fifth of all times. */
 const RESTART_S = { real: 15, fast: 3 } as const;
 
+/** Hosts have processors of their own. Here a node comes before logins, and before machines that boot beside it. */
+const NICE = -10;
+
 interface Unit {
   readonly what: string;
   readonly start: string;
@@ -219,6 +222,7 @@ After=network-online.target
 
 [Service]
 User=tidb
+Nice=${NICE}
 ExecStart=${start}
 Restart=always
 RestartSec=${RESTART_S[profile]}s

@@ -64,9 +64,13 @@ export async function launchMachines({ dir: folder, wish, leash, tell }: LaunchM
 const END = 'Use them, or end them with `./medic lab down --machines`.';
 const END_MS = 40_000;
 
-/** Ends the machines of a folder, whoever started them, and removes whatever a killed process left of them. */
-export async function endMachines(folder: string): Promise<'ended' | 'not-running'> {
+/**
+ * Ends the machines of a folder, whoever started them, and removes whatever a killed process left of them. `atOnce`: without a
+ * shutdown, where nobody will read what they wrote.
+ */
+export async function endMachines(folder: string, { atOnce = false } = {}): Promise<'ended' | 'not-running'> {
   const dir = resolve(folder);
+  if (atOnce) await removeLeftovers(dir);
   const keeper = readRecord(dir)?.keeper;
   const wasAsked = keeper !== undefined && signalProcess(keeper, 'SIGTERM') === 'sent';
   for (const until = performance.now() + END_MS; keeper && isAlive(keeper) && performance.now() < until; )

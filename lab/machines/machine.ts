@@ -47,7 +47,16 @@ export async function furnish({ name, address, files = [] }: MachinePlan, { dir,
   for (const file of [...ownFiles(name, address), ...files]) put(rootOf(dir, name), file);
 }
 
+/** Masked: they would take time at each start, and change nothing. */
+const NOT_NEEDED = [
+  'dev-hugepages.mount',
+  ...['tmpfiles-setup-dev', 'sysusers', 'update-utmp', 'update-utmp-runlevel', 'network-generator', 'remount-fs'].map(
+    (name) => `systemd-${name}.service`,
+  ),
+];
+
 const ownFiles = (name: string, address: string): readonly MachineFile[] => [
+  ...NOT_NEEDED.map((unit) => ({ path: `/etc/systemd/system/${unit}`, linkTo: '/dev/null' })),
   { path: '/etc/hostname', text: `${name}\n` },
   { path: '/etc/hosts', text: `127.0.0.1 localhost\n${address} ${name}\n` },
   {

@@ -15,13 +15,17 @@ export function wallNs(): bigint {
   return BigInt(Math.round((originMs + sinceMs) * 1000)) * 1000n;
 }
 
-/** What this process costs and since when it runs. */
+/** What this process costs and since when it runs. Every request has a view, and only metrics read its costs. */
 export function processView(dataDir: string): ProcessView {
-  const { user, system } = process.cpuUsage();
   return {
     startedAt: performance.timeOrigin / 1000,
-    cpuSeconds: (user + system) / 1e6,
-    residentBytes: process.memoryUsage.rss(),
+    get cpuSeconds() {
+      const { user, system } = process.cpuUsage();
+      return (user + system) / 1e6;
+    },
+    get residentBytes() {
+      return process.memoryUsage.rss();
+    },
     dataDir,
   };
 }

@@ -1,4 +1,5 @@
-import { type FileHandle, mkdir, open, readFile, rename } from 'node:fs/promises';
+import { appendFileSync } from 'node:fs';
+import { type FileHandle, mkdir, open, readFile, rename, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Ready } from './member.js';
 import { blankRestored, type Persistable, persist } from './restored.js';
@@ -8,6 +9,8 @@ import { decodeFrames, encodeFrame } from './wal-frames.js';
 const FILE = 'raft.wal';
 /** First bytes of the file: what it is, and the version of its format. */
 const MAGIC = Buffer.from('RAFTWAL1');
+/** Linux's number of the file system that is in memory, where a sync does nothing. */
+const TMPFS = 0x01021994;
 const DEFAULT_COMPACT_AT_BYTES = 4 * 1024 * 1024;
 
 /** One group's share of a batch. A seed layout may write the first state of a group by hand. */
@@ -62,7 +65,7 @@ export async function openStorage({ dir, compactAtBytes, sync }: StorageOptions)
     groups,
     bytes: validBytes,
     compactAtBytes: compactAtBytes ?? DEFAULT_COMPACT_AT_BYTES,
-    sync: sync ?? ((file) => file.datasync()),
+    sync: sync ?? ((await statfs(dir)).type === TMPFS ? async () => undefined : (file) => file.datasync()),
   });
   await (validBytes === 0 || droppedBytes > 0 ? storage.rewrite() : storage.resume());
   const copies = [...groups].map(([group, state]): [string, StoredGroup] => [
@@ -123,7 +126,8 @@ export class RaftStorage {
   private async write(writes: GroupWrite[]): Promise<void> {
     if (!this.file) throw new Error(`${this.path} is closed`);
     const frame = encodeFrame(JSON.stringify(writes.map(toRecord)));
-    await this.file.appendFile(frame);
+    // Into the kernel's cache: to wake another thread for it costs more than the write.
+    appendFileSync(this.file.fd, frame);
     if (writes.some(({ ready }) => ready.mustSync)) await this.deps.sync(this.file);
     this.deps.bytes += frame.length;
     replay(this.deps.groups, writes);

@@ -18,7 +18,7 @@ const READ_TRIES = 5;
 
 /** Requests a second after so many seconds. */
 const RATES: Readonly<Record<Demand, (seconds: number) => number>> = {
-  steady: () => 50,
+  steady: () => 20,
   'hot-key': () => 50,
   growing: (seconds) => 20 + 180 * Math.min(1, seconds / 60),
 };
