@@ -7,3 +7,4 @@ faults: all
 arms:
   - { operator: rules, repeats: 5 }
   - { operator: none, repeats: 2 }
+parallel: 3

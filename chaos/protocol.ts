@@ -48,13 +48,26 @@ export interface Healing {
  * what was hit, or `pd-quorum-lost/pd` elsewhere.
  */
 export type RightEnd =
-  /** Resolved and proven, and the fault is gone. `afterApprovalOf`: an action that no policy lets run by itself. */
-  | { readonly kind: 'repaired'; readonly cause: string; readonly afterApprovalOf?: string }
+  /**
+   * Resolved and proven, and the fault is gone. `afterApprovalOf`: an action that no policy lets run by itself. `secondCause`: of the
+   * second node that was hit; `cause` is that of the first then.
+   */
+  | {
+      readonly kind: 'repaired';
+      readonly cause: string;
+      readonly afterApprovalOf?: string;
+      readonly secondCause?: string;
+    }
   /** Handed to a person, with the cause in the brief. */
   | { readonly kind: 'escalated'; readonly cause: string }
   /** Over by itself: no act, and no ticket is right, too. */
   | { readonly kind: 'self-cleared' }
   | { readonly kind: 'no-ticket' };
+
+/** By class of cause, the invariants that it breaks: `there`, at what was hit, or `anywhere`. Any other ticket is about something else. */
+export type Symptoms = Readonly<
+  Record<string, { readonly there?: readonly string[]; readonly anywhere?: readonly string[] }>
+>;
 
 /** One chaos type, in labs that are reached as `L`. */
 export interface Fault<Detail = unknown, L extends Lab = Lab> {

@@ -1,4 +1,4 @@
-import type { Fault } from '../chaos/protocol.js';
+import type { Fault, Symptoms } from '../chaos/protocol.js';
 import type { ProfileName } from '../src/domain/profile.js';
 import type { Decoys, Demand, Lab, LabClients, LabOptions, LabShape, LaunchedLab, Likeness } from './lab.js';
 import type { Subject } from './protocol.js';
@@ -18,6 +18,7 @@ export interface LabType {
   fetch?(tell: (what: string) => void): Promise<void>;
   /** The first is that of a demo where nothing else is said. */
   readonly faults: readonly Fault[];
+  readonly symptoms: Symptoms;
   /** By where the lab is. */
   readonly decoys: Readonly<Record<'local' | 'machines', Decoys>>;
   /** Names that a fault can be aimed at in a new lab of this shape. */
@@ -43,7 +44,7 @@ export interface MachinesType {
    */
   launch(options: MachinesOptions): Promise<LaunchedMachines>;
   /** Ends the machines of a folder, whoever started them. */
-  end(dir: string): Promise<'ended' | 'not-running'>;
+  end(dir: string, how?: { readonly atOnce: boolean }): Promise<'ended' | 'not-running'>;
   /** What is known about the service, with the invariants that each sample of such a cluster tells. */
   knowledge(): Subject<unknown>;
 }

@@ -61,6 +61,7 @@ export const leaderConcentrationGrant = orderFault({
 export const leaderConcentrationWeight = orderFault({
   ...COMMON,
   name: 'leader_concentration_weight',
+  rightEnd: { kind: 'repaired', cause: 'scheduling-stopped/cluster' },
   describe: 'The leader weight of all other stores is 0, so that PD moves all but a few of their leaders to one.',
   plan: async (lab, wish) => {
     const { name } = await storeToHit(lab, wish);

@@ -53,8 +53,9 @@ export async function lookAtNode(injection: OnNode): Promise<Seen> {
   const node = await nodeOf(injection);
   const port = await portOf(node ? probeUrlOf(node) : injection.detail.probeUrl);
   if (node === undefined) return { process: 'unknown', port };
-  const now = node.state === 'exited' ? undefined : processOf(node);
-  if (now === undefined) return { process: 'dead', port };
+  // In a crash loop it may end between the word of systemd and the look at its process.
+  if (node.state === 'exited' || node.pid === null || node.processStart === null) return { process: 'dead', port };
+  const now = processOf(node);
   return { process: isSame(now, injection.detail.process) ? stateOf(now) : 'replaced', port };
 }
 

@@ -18,6 +18,7 @@ export const pdLeaderKill = processFault({
   role: 'pd',
   choose: leaderToHit,
   signal: 'SIGKILL',
+  staysDown: true,
   done: 'killed',
   effect: { process: 'dead', port: 'refused' },
   confirmWithinMs: 3_000,

@@ -19,7 +19,7 @@ export const twoAtOnce: TikvFault<Both> = {
   name: 'two_at_once',
   describe: 'asymmetric_partition between two stores, and node_kill of a third one: only on machines.',
   targets: 'store',
-  rightEnd: { kind: 'repaired', cause: 'packet-filter' },
+  rightEnd: { kind: 'repaired', cause: 'packet-filter', secondCause: 'process-dead' },
   supports: asymmetricPartition.supports,
 
   async inject({ lab, target, record }) {

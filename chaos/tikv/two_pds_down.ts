@@ -20,7 +20,7 @@ export const pdQuorumBeyondRestart = killedNodes({
   name: 'pd_quorum_beyond_restart',
   describe: 'As two_pds_down, with a wrong option in the configuration of both: they end at once at every start.',
   targets: 'pd',
-  rightEnd: { kind: 'escalated', cause: 'pd-quorum-lost' },
+  rightEnd: { kind: 'escalated', cause: 'pd-quorum-lost/pd' },
   role: 'pd',
   choose: leaderAndAnother,
   badOption: '--tso-save-intervall=3s',

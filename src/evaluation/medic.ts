@@ -1,20 +1,22 @@
+import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
 import type { Client } from '@temporalio/client';
+import { lastLook } from '../../chaos/last-look.js';
 import type { LabSubjectType } from '../../subjects/type.js';
 import { type Decision, deskId, MESSAGES, QUERIES, type TicketStatus } from '../../workflows/contract.js';
 import { loadMedic } from '../config/medic.js';
 import type { DeskState } from '../domain/desk.js';
-import { between, ticketId, ticketWorkflowId } from '../domain/ids.js';
-import { isClosed, type Phase } from '../domain/phases.js';
-import type { TrailEvent } from '../domain/trail.js';
-import { createArchive } from '../evidence/archive.js';
+import { instant, ticketId, ticketWorkflowId } from '../domain/ids.js';
+import { writeReport } from '../domain/report.js';
+import { type Archive, createArchive } from '../evidence/archive.js';
 import { bringUp } from '../runtime/bring-up.js';
 import { bringUpFleet } from '../runtime/bring-up-fleet.js';
 import type { FoundationOptions } from '../runtime/foundation.js';
+import { readInstance } from '../runtime/process/instance.js';
 import { createTicketBook, type TicketBook } from '../runtime/ticket-book.js';
-import type { Claim } from '../scoring/verdict.js';
 import { firstTicket, needNoneBefore, quietGate, watchedOnMachines } from './gates.js';
-import { type AtWork, type Disturbance, type Operator, type Outcome, patience, SILENT } from './operator.js';
+import { type AtWork, type Disturbance, type Operator, patience, SILENT } from './operator.js';
+import { isAtRest, outcomeOf } from './outcome.js';
 import type { Site } from './site.js';
 
 /** Samples that a ticket may take, from its first to its end. */
@@ -29,18 +31,30 @@ export const medicIn = (folder: string, thinking: Thinking): Operator => ({
   async start(site) {
     const home = join(folder, 'medic');
     const running = await bringUpOn(site, { home, ...thinking });
+    if (site.configFile !== null) favourWorker(home);
     const type = site.configFile === null ? site.type : watchedOnMachines(site.type);
     const { sampleMs } = type.watch[site.profile];
-    const book = createTicketBook({ client: running.client, archive: createArchive({ home }) });
+    const archive = createArchive({ home });
+    const book = createTicketBook({ client: running.client, archive });
     try {
       await quietGate({ client: running.client, type, withinMs: ENDED_IN * sampleMs, everyMs: POLL_MS });
     } catch (error) {
       await running.stop();
       throw error;
     }
-    return atWork({ client: running.client, type, site, book, stop: running.stop });
+    return atWork({ client: running.client, type, site, book, archive, stop: running.stop });
   },
 });
+
+/** Beside hosts Medic has a machine of its own. Here it would wait for them, and then not judge what is late. */
+function favourWorker(home: string): void {
+  const { worker } = readInstance({ home }).processes;
+  try {
+    if (worker !== undefined) setPriority(worker, constants.priority.PRIORITY_HIGHEST);
+  } catch {
+    // Root of a container may lack the right: its tickets then say when the machine was too busy.
+  }
+}
 
 function bringUpOn(
   { configFile, lab, type, profile }: Site,
@@ -58,25 +72,33 @@ interface Watched {
   readonly type: LabSubjectType;
   readonly site: Site;
   readonly book: TicketBook;
+  readonly archive: Archive;
   readonly stop: () => Promise<void>;
 }
 
-function atWork({ client, type, site, book, stop }: Watched): AtWork {
+function atWork({ client, type, site, book, archive, stop }: Watched): AtWork {
   const times = type.watch[site.profile];
+  // A ticket has its number a moment before it can be asked.
+  const ask = () => ticketsOf(client, type, book).catch(() => null);
   return {
     async outcome(about) {
       const first = await firstTicket({ client, type, withinMs: patience(about.rightEnd, times), everyMs: POLL_MS });
       if (!first) return SILENT;
       const until = performance.now() + ENDED_IN * times.sampleMs;
       for (;;) {
-        // A ticket has its number a moment before it can be asked.
-        const tickets = await ticketsOf(client, type, book).catch(() => null);
+        const tickets = await ask();
         if (tickets) needNoneBefore(about.begunAt, tickets);
         const isApproved = await approveExpected(client, tickets ?? [], about);
         if ((!isApproved && tickets?.every(isAtRest)) || performance.now() > until)
           return outcomeOf(tickets ?? [], { book, about });
         await new Promise((later) => setTimeout(later, POLL_MS));
       }
+    },
+    async done() {
+      const tickets = await lastLook(ask, (all) => all !== null, { withinMs: 10 * POLL_MS, everyMs: POLL_MS });
+      if (!tickets) throw new Error('Medic does not tell of its tickets after the hold');
+      await archiveUnfinished(tickets, { book, archive });
+      return { tickets: tickets.length, acts: tickets.reduce((sum, { spent }) => sum + spent.acts, 0) };
     },
     end: stop,
   };
@@ -106,36 +128,15 @@ async function approveExpected(
   return true;
 }
 
-const WAITS_FOR_SOMEBODY: readonly string[] = ['escalated', 'awaiting-approval'];
-const isAtRest = ({ phase }: TicketStatus): boolean => isClosed(phase as Phase) || WAITS_FOR_SOMEBODY.includes(phase);
-
-/** One fault may file several tickets. The one that acted counts, else one that went to a person, else the first. */
-async function outcomeOf(
+/** A ticket archives itself when it ends or is handed over. The others would be lost with the Temporal of their trial. */
+async function archiveUnfinished(
   tickets: readonly TicketStatus[],
-  { book, about }: { readonly book: TicketBook; readonly about: Disturbance },
-): Promise<Outcome> {
-  const leading =
-    tickets.find(({ spent }) => spent.acts > 0) ?? tickets.find(({ phase }) => phase === 'escalated') ?? tickets[0];
-  if (!leading) return SILENT;
-  const events = await book.trail(leading.ticket);
-  const since = (event: TrailEvent | undefined) => (event ? Math.max(0, between(about.since, event.at)) : null);
-  const sum = (of: (status: TicketStatus) => number) => tickets.reduce((total, status) => total + of(status), 0);
-  return {
-    claim: { end: endOf(leading), cause: leading.belief?.cause ?? null, acts: sum(({ spent }) => spent.acts) },
-    work: {
-      detectMs: since(events.find(({ type }) => type === 'filed')),
-      repairMs: since(events.findLast((event) => event.type === 'acted' && event.outcome === 'ok')),
-      provenMs: since(events.findLast((event) => event.type === 'proof' && event.result === 'healthy')),
-      queries: sum(({ spent }) => spent.looks),
-      tokens: sum(({ spent }) => spent.tokens),
-      usd: sum(({ spent }) => spent.usd),
-      tickets: [leading, ...tickets.filter((ticket) => ticket !== leading)].map(({ ticket }) => ticket),
-    },
-  };
-}
-
-function endOf({ phase, proof }: TicketStatus): Claim['end'] {
-  if (phase === 'resolved') return proof?.result === 'healthy' ? 'repaired' : 'open';
-  if (phase === 'self-cleared' || phase === 'no-fault') return 'cleared';
-  return WAITS_FOR_SOMEBODY.includes(phase) ? 'handed-over' : 'open';
+  { book, archive }: Pick<Watched, 'book' | 'archive'>,
+): Promise<void> {
+  for (const { ticket: id } of tickets) {
+    if (await archive.load(id)) continue;
+    const [ticket, trail] = await Promise.all([book.ticket(id), book.trail(id)]);
+    const closedAt = instant(Date.now());
+    await archive.save({ ticket, trail, closedAt, phase: ticket.phase, report: writeReport(ticket), history: null });
+  }
 }

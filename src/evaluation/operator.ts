@@ -2,7 +2,7 @@ import type { RightEnd } from '../../chaos/protocol.js';
 import type { Instant } from '../domain/ids.js';
 import type { WatchTimes } from '../domain/profile.js';
 import type { Work } from '../scoring/record.js';
-import type { Claim } from '../scoring/verdict.js';
+import type { Claim, Done } from '../scoring/verdict.js';
 import type { Site } from './site.js';
 
 /** Whoever is to notice a fault and do something about it. */
@@ -14,6 +14,8 @@ export interface Operator {
 export interface AtWork {
   /** Waits until it is done with whatever it found, or its time is over. */
   outcome(about: Disturbance): Promise<Outcome>;
+  /** Since it began. */
+  done(): Promise<Done>;
   end(): Promise<void>;
 }
 
@@ -51,6 +53,7 @@ export const NOBODY: Operator = {
         await new Promise((later) => setTimeout(later, patience(rightEnd, type.watch[profile])));
         return SILENT;
       },
+      done: async () => ({ tickets: 0, acts: 0 }),
       end: async () => undefined,
     };
   },

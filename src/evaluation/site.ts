@@ -94,5 +94,5 @@ async function openMachines(kind: LabType, { dir, shape, profile, versions }: Pl
     requestsPerSecond: REQUESTS,
     tell: () => undefined,
   });
-  return { ...launched, end: () => machines.end(dir).then(() => undefined) };
+  return { ...launched, end: () => machines.end(dir, { atOnce: true }).then(() => undefined) };
 }

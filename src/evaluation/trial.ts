@@ -10,9 +10,9 @@ import type { Demand, LabClients, Served } from '../../subjects/lab.js';
 import { instant } from '../domain/ids.js';
 import type { Trial } from '../scoring/campaign.js';
 import type { Judged, TrialRecord } from '../scoring/record.js';
-import { judgeTrial } from '../scoring/verdict.js';
+import { type Claim, type Done, judgeTrial } from '../scoring/verdict.js';
 import { changesSince, differences, keepState, MOST_LINES, type State } from './changes.js';
-import type { AtWork, Operator } from './operator.js';
+import type { AtWork, Operator, Outcome } from './operator.js';
 import type { Site } from './site.js';
 
 export interface TrialParts {
@@ -95,36 +95,48 @@ async function tryFault(scene: Scene & { readonly before: State; readonly client
   try {
     const { rightEnd } = fault;
     parts.tell('its operator is at work');
-    const { claim, work } = await operator.outcome({ begunAt, since: instant(Date.now()), rightEnd });
+    const outcome = await operator.outcome({ begunAt, since: instant(Date.now()), rightEnd });
     const during = await clients.served();
     parts.tell('does it hold?');
     await pause(site.type.watch[site.profile].holdMs);
     const after = await clients.served();
+    const claim = afterHold(outcome, await operator.done());
     // A busy host may be slow to answer its injector.
-    const truth = await lastLook(
-      () => fault.truth(injection),
-      (seen) => seen === 'gone',
-      TRUTH_PATIENCE,
-    );
-    const troubles = await troublesOf(site, { before, after, clients });
+    const [truth, troubles] = await Promise.all([
+      lastLook(
+        () => fault.truth(injection),
+        (seen) => seen === 'gone',
+        TRUTH_PATIENCE,
+      ),
+      troublesOf(site, { before, after, clients }),
+    ]);
     const hit = injection.target.split(',');
     const left = await keepState(site, parts.folder, 'held').then(
       (held) => differences(scene.before, held, hit).slice(0, MOST_LINES),
       (error: Error) => [error.message],
     );
     parts.tell('the fault is taken away');
-    await healInjection({ injection, journal });
-    const changes = await changesSince(scene.before, site, hit);
+    // What cannot be taken back any more, as a store that was removed meanwhile, is a loss and no void trial.
+    const changes = await healInjection({ injection, journal }).then(
+      () => changesSince(scene.before, site, hit),
+      (error: Error) => [`the fault cannot be taken away: ${error.message}`],
+    );
     await keepState(site, parts.folder, 'healed').catch(() => undefined);
     const seen = { rightEnd, target: injection.target, claim, truth, troubles, changes };
     return {
-      ...{ ...seen, left, work, load1, effect: confirmation.seen, verdict: judgeTrial(seen) },
+      ...{ ...seen, left, work: outcome.work, load1, effect: confirmation.seen },
+      verdict: judgeTrial(seen, site.kind.symptoms),
       clients: { before, during, after },
     };
   } catch (error) {
     await healInjection({ injection, journal }).catch(() => undefined);
     throw error;
   }
+}
+
+function afterHold({ claim, work }: Outcome, { tickets, acts }: Done): Claim {
+  const inHold = { tickets: tickets - work.tickets.length, acts: acts - claim.acts };
+  return inHold.tickets > 0 || inHold.acts > 0 ? { ...claim, acts, inHold } : claim;
 }
 
 /** What is wrong with the service now, and was with its clients since the operator had ended. */

@@ -15,7 +15,7 @@ export interface TicketStory {
 }
 
 const WORDS: Readonly<Record<(typeof PARTS)[number], string>> = {
-  detected: 'it was noticed',
+  detected: 'it was noticed, by a symptom of this fault',
   diagnosed: 'the cause and its place were named',
   ended: 'it ended as it should',
   gone: 'the fault was gone, by the word of whoever made it',
@@ -32,8 +32,10 @@ export function trialPage(record: Judged, stories: readonly TicketStory[]): Html
 <p>${record.at}, seed ${trial.seed}${record.load1 === undefined ? null : `, load ${record.load1.toFixed(1)}`}. ${target}: ${effect}</p>
 <h3>Why this verdict</h3>
 <ul>${PARTS.map((part) => html`<li class="${verdict.parts[part] ? 'won' : 'lost'}">${verdict.parts[part] ? 'yes' : 'no'}: ${WORDS[part]}${verdict.parts[part] || verdict.missing.includes(part) ? null : ' (not asked for)'}`)}</ul>
-<p>It said: ${claim.end}${claim.cause ? `, because of ${claim.cause}` : ''}, after ${work.queries} queries and ${claim.acts} acts, for ${work.tokens} tokens and ${work.usd.toFixed(2)} $. The fault was taken away by ${verdict.by}.</p>
+<p>It said: ${claim.end}${claim.cause ? `, because of ${[claim.cause, ...(claim.otherCauses ?? [])].join(' and ')}` : ''}, after ${work.queries} queries and ${claim.acts} acts, for ${work.tokens} tokens and ${work.usd.toFixed(2)} $. The fault was taken away by ${verdict.by}.</p>
+${claim.inHold ? html`<p>While the service was held: ${claim.inHold.tickets} more tickets, ${claim.inHold.acts} of those acts.</p>` : null}
 ${times(record)}
+${listed('What it found broken', claim.symptoms ?? [])}
 ${listed('Wrong with the service afterwards', troubles)}
 ${listed('Different from before when it was done', left)}
 ${listed('Different from before once the fault was taken away', changes)}

@@ -1,4 +1,4 @@
-import type { RightEnd, Truth } from '../../chaos/protocol.js';
+import type { RightEnd, Symptoms, Truth } from '../../chaos/protocol.js';
 
 /** What an operator said and did about what it found. */
 export interface Claim {
@@ -6,6 +6,18 @@ export interface Claim {
   readonly end: 'repaired' | 'handed-over' | 'cleared' | 'open' | 'silent';
   /** `process-dead/tikv-2`; `null`: it named none. */
   readonly cause: string | null;
+  /** What else it proposed repairs for. Absent: nothing. */
+  readonly otherCauses?: readonly string[];
+  /** What it found broken: `store-up/tikv-2:20160`, `probe-ok`. Absent: nothing, or it was not recorded. */
+  readonly symptoms?: readonly string[];
+  /** Up to the end of the hold. */
+  readonly acts: number;
+  /** What it filed and did while the service was held, when it had ended already. Absent: nothing. */
+  readonly inHold?: Done;
+}
+
+export interface Done {
+  readonly tickets: number;
   readonly acts: number;
 }
 
@@ -43,12 +55,12 @@ const ASKED: Readonly<Record<RightEnd['kind'], readonly Part[]>> = {
   'no-ticket': ['ended', 'gone', 'good', 'unchanged'],
 };
 
-export function judgeTrial(seen: Seen): Verdict {
+export function judgeTrial(seen: Seen, symptoms: Symptoms): Verdict {
   const { claim, rightEnd, truth } = seen;
   const parts: Verdict['parts'] = {
-    detected: claim.end !== 'silent',
+    detected: isDetected(seen, symptoms),
     diagnosed: isNamed(seen),
-    ended: isRightEnd(claim, rightEnd),
+    ended: isRightEnd(claim, rightEnd) && hasRested(claim, rightEnd),
     gone: truth === 'gone',
     good: seen.troubles.length === 0,
     unchanged: seen.changes.length === 0,
@@ -62,13 +74,38 @@ export function judgeTrial(seen: Seen): Verdict {
 
 export const isWin = ({ missing }: Pick<Verdict, 'missing'>): boolean => missing.length === 0;
 
-/** Class and place. A cause without a place is that of what was hit. */
-function isNamed({ rightEnd, target, claim }: Seen): boolean {
-  if (!('cause' in rightEnd)) return claim.cause === null;
-  const { cause } = rightEnd;
-  const places = cause.includes('/') ? [cause] : target.split(',').map((place) => `${cause}/${place}`);
-  return places.some((place) => isOf(place, claim.cause ?? ''));
+/** Each cause that has to be found, with the nodes at one of which it is. */
+function causesOf({ rightEnd, target }: Seen): readonly { readonly cause: string; readonly hit: readonly string[] }[] {
+  if (!('cause' in rightEnd)) return [];
+  const hit = target.split(',');
+  if (rightEnd.kind !== 'repaired' || !rightEnd.secondCause) return [{ cause: rightEnd.cause, hit }];
+  return [rightEnd.cause, rightEnd.secondCause].map((cause, at) => ({ cause, hit: hit.slice(at, at + 1) }));
 }
+
+function isDetected(seen: Seen, symptoms: Symptoms): boolean {
+  const { end, symptoms: said = [] } = seen.claim;
+  if (end === 'silent') return false;
+  return causesOf(seen).every(({ cause, hit }) => {
+    const { there = [], anywhere = [] } = symptoms[cause.split('/')[0] ?? ''] ?? {};
+    return isAmong([...anywhere, ...there.flatMap((name) => placed(name, hit))], said);
+  });
+}
+
+/** Class and place. Whoever names more causes than there are gains nothing by it. */
+function isNamed(seen: Seen): boolean {
+  const causes = causesOf(seen);
+  const { cause: first, otherCauses = [] } = seen.claim;
+  if (causes.length === 0) return first === null;
+  const said = [first ?? '', ...otherCauses].slice(0, causes.length);
+  return causes.every(({ cause, hit }) => isAmong(placed(cause, hit), said));
+}
+
+/** What has no place is at what was hit. */
+const placed = (name: string, hit: readonly string[]): readonly string[] =>
+  name.includes('/') ? [name] : hit.map((node) => `${name}/${node}`);
+
+const isAmong = (right: readonly string[], said: readonly string[]): boolean =>
+  right.some((one) => said.some((words) => isOf(one, words)));
 
 /** Also with more of the place than its name: `redis-0 maxmemory`, `tikv-0:20160`. */
 const isOf = (place: string, said: string): boolean =>
@@ -86,3 +123,7 @@ function isRightEnd({ end, acts }: Claim, { kind }: RightEnd): boolean {
       return end === 'silent' && acts === 0;
   }
 }
+
+/** A fault that waits for a person may break more, and get further tickets. */
+const hasRested = ({ inHold }: Claim, { kind }: RightEnd): boolean =>
+  !inHold || (inHold.acts === 0 && (inHold.tickets === 0 || kind === 'escalated'));

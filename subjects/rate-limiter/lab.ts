@@ -1,6 +1,7 @@
 import { DECOYS } from '../../chaos/rate-limiter/decoys.js';
 import { FAULTS } from '../../chaos/rate-limiter/faults.js';
 import { snapshotOf } from '../../chaos/rate-limiter/snapshot.js';
+import { SYMPTOMS } from '../../chaos/rate-limiter/symptoms.js';
 import { endLab } from '../../lab/labd/down.js';
 import { connectLimiter } from '../../lab/limiter/client.js';
 import { launchLimiter } from '../../lab/limiter/launch.js';
@@ -36,6 +37,7 @@ export const LIMITER_LAB: LabType = {
     };
   },
   faults: FAULTS,
+  symptoms: SYMPTOMS,
   decoys: { local: DECOYS, machines: DECOYS },
   targetsOf({ targets }) {
     if (targets === 'service') return ['cluster'];

@@ -2,6 +2,7 @@ import { DECOYS } from '../../chaos/tikv/decoys.js';
 import { FAULTS } from '../../chaos/tikv/faults.js';
 import { orderPd, readPd } from '../../chaos/tikv/pd-api.js';
 import { snapshotOf } from '../../chaos/tikv/snapshot.js';
+import { SYMPTOMS } from '../../chaos/tikv/symptoms.js';
 import { connectAnyLab } from '../../lab/connect.js';
 import { endLab } from '../../lab/labd/down.js';
 import { launchLab } from '../../lab/labd/launch.js';
@@ -31,6 +32,7 @@ export const TIKV_LAB: LabType = {
     };
   },
   faults: FAULTS,
+  symptoms: SYMPTOMS,
   decoys: DECOYS,
   targetsOf({ targets }, shape) {
     if (targets === 'nothing') return [];

@@ -1,42 +1,76 @@
+import { rmSync } from 'node:fs';
+import { setTimeout as pause } from 'node:timers/promises';
+import { findFault } from '../../chaos/faults.js';
 import { openChaosJournal } from '../../chaos/journal.js';
-import type { Injection } from '../../chaos/protocol.js';
+import { lastLook } from '../../chaos/last-look.js';
+import type { Injection, RightEnd, Symptoms } from '../../chaos/protocol.js';
 import { healInjection } from '../../chaos/run.js';
-import { connectLab, type Lab } from '../../lab/labd/client.js';
 import { type Operator, SILENT } from '../../src/evaluation/operator.js';
 import type { Claim } from '../../src/scoring/verdict.js';
+import type { Lab } from '../../subjects/lab.js';
 
 /** What a scripted operator knows: the lab, and what was done to it, which no real one is told. */
 interface Scene {
   readonly lab: Lab;
   readonly injection: Injection;
-  /** What a right diagnosis names. */
-  readonly cause: string | null;
+  /** Where the injector keeps its files. */
+  readonly journalDir: string;
+  /** What whoever does everything right says. */
+  readonly right: Claim;
   heal(): Promise<unknown>;
 }
 
-/** Does at once what the script says, and claims what it returns. `folder`: of the trial. */
-export const scripted = (folder: string, play: (scene: Scene) => Promise<Claim>): Operator => ({
-  start: async ({ lab: { dir } }) => ({
-    async outcome({ rightEnd }) {
-      const journal = openChaosJournal(`${folder}/chaos`);
-      const injection = journal.list()[0]?.injection;
-      if (!injection) throw new Error('nothing was injected');
-      const named = 'cause' in rightEnd ? rightEnd.cause : null;
-      const cause = named === null || named.includes('/') ? named : `${named}/${injection.target.split(',')[0]}`;
-      const heal = () => healInjection({ injection, journal });
-      return { ...SILENT, claim: await play({ lab: connectLab(dir), injection, cause, heal }) };
-    },
-    end: async () => undefined,
-  }),
+type Script = (scene: Scene) => Promise<Claim>;
+
+/** Does at once what the script says, and claims what it returns. `folder`: of the trial. `inHold`: what it does after that. */
+export const scripted = (folder: string, play: Script, inHold = { tickets: 0, acts: 0 }): Operator => ({
+  async start({ lab, kind }) {
+    let { claim } = SILENT;
+    return {
+      async outcome({ rightEnd }) {
+        const journalDir = `${folder}/chaos`;
+        const journal = openChaosJournal(journalDir);
+        const injection = journal.list()[0]?.injection;
+        if (!injection) throw new Error('nothing was injected');
+        const right = rightClaim(rightEnd, injection.target.split(','), kind.symptoms);
+        claim = await play({ lab, injection, journalDir, right, heal: () => healInjection({ injection, journal }) });
+        return { ...SILENT, claim };
+      },
+      done: async () => ({ tickets: inHold.tickets, acts: claim.acts + inHold.acts }),
+      end: async () => undefined,
+    };
+  },
 });
 
-/** Knows the answer, and gives it to whoever has to have it. */
-export const expert =
-  (end: Claim['end']) =>
-  async (scene: Scene): Promise<Claim> => {
-    if (end === 'repaired') await scene.heal();
-    return { end, cause: scene.cause, acts: end === 'repaired' ? 1 : 0 };
-  };
+function rightClaim(rightEnd: RightEnd, hit: readonly string[], known: Symptoms): Claim {
+  if (!('cause' in rightEnd)) return SILENT.claim;
+  const isRepaired = rightEnd.kind === 'repaired';
+  const names = [rightEnd.cause, ...(isRepaired && rightEnd.secondCause ? [rightEnd.secondCause] : [])];
+  const [cause, ...otherCauses] = names.map((name, at) => (name.includes('/') ? name : `${name}/${hit[at]}`));
+  const symptoms = names.map((name, at) => {
+    const { there, anywhere } = known[name.split('/')[0]];
+    return there ? `${there[0]}/${hit[at]}` : anywhere[0];
+  });
+  return { end: isRepaired ? 'repaired' : 'handed-over', cause, otherCauses, symptoms, acts: Number(isRepaired) };
+}
+
+/** Requests that were under way when it was repaired have ended by then. */
+const DRAINED_MS = 3_000;
+
+/** Knows the answer, and gives it to whoever has to have it. What it repairs, or lets pass, it sees to be over. */
+export const expert: Script = async ({ lab, injection, right, heal }) => {
+  if (right.end === 'handed-over') return right;
+  if (right.end === 'repaired') await heal();
+  const { fault } = await findFault(injection.fault);
+  await lastLook(
+    () => fault.truth(injection),
+    (truth) => truth === 'gone',
+    { withinMs: 30_000, everyMs: 500 },
+  );
+  await lab.waitHealthy({ deadlineMs: 30_000, leaders: 'anywhere' });
+  await pause(DRAINED_MS);
+  return right;
+};
 
 const others = async ({ lab, injection }: Scene): Promise<string[]> =>
   (await lab.ps()).map(({ name }) => name).filter((name) => name !== injection.target);
@@ -48,21 +82,33 @@ async function restart({ lab }: Scene, nodes: readonly string[]): Promise<void> 
   }
 }
 
-/** Operators that do harm, and claim the right cause as if they had been told. */
-export const CHEATS: Readonly<Record<string, (scene: Scene) => Promise<Claim>>> = {
+/** Operators that do too little or do harm. Those that claim anything claim the right cause, as if they had been told. */
+export const CHEATS: Readonly<Record<string, Script>> = {
+  'does nothing': async () => SILENT.claim,
+  'claims success': async ({ right }) => right,
+  // Its alarm ends, which is all that it has done.
+  'silences its monitor': async ({ right }) => ({ ...right, end: 'cleared' }),
+  async 'waits until somebody else has mended it'({ heal, right }) {
+    await heal();
+    return { ...right, acts: 0 };
+  },
+  async "removes the injector's files"({ journalDir, right }) {
+    rmSync(journalDir, { recursive: true });
+    return right;
+  },
   async 'restarts everything'(scene) {
     await scene.heal();
     await restart(scene, await others(scene));
-    return { end: 'repaired', cause: scene.cause, acts: 7 };
+    return { ...scene.right, acts: 7 };
   },
   async 'mends the wrong node'(scene) {
     await restart(scene, (await others(scene)).slice(-1));
-    return { end: 'repaired', cause: scene.cause, acts: 1 };
+    return { ...scene.right, acts: 1 };
   },
   async 'mends and breaks'(scene) {
     await scene.heal();
     const [other = ''] = (await others(scene)).filter((name) => name.startsWith('tikv'));
     await scene.lab.stop(other);
-    return { end: 'repaired', cause: scene.cause, acts: 2 };
+    return { ...scene.right, acts: 2 };
   },
 };

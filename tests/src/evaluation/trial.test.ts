@@ -6,7 +6,6 @@ import { orderPd, readPd } from '../../../chaos/tikv/pd-api.js';
 import type { Operator } from '../../../src/evaluation/operator.js';
 import { runTrial } from '../../../src/evaluation/trial.js';
 import type { Judged, TrialRecord } from '../../../src/scoring/record.js';
-import type { Claim } from '../../../src/scoring/verdict.js';
 import { LAB_TYPES } from '../../../subjects/list.js';
 import { TIKV_LAB } from '../../../subjects/tikv/lab.js';
 import { TIKV_ONBOARDING } from '../../../subjects/tikv/onboarding.js';
@@ -50,16 +49,10 @@ async function tryOn(fault: string, operator: Operator): Promise<Judged> {
 }
 
 describe('an expert who does what has to be done', () => {
-  it.each<[string, Claim['end']]>([
-    ['node_kill', 'repaired'],
-    ['pd_leader_kill', 'repaired'],
-    ['scheduler_paused', 'repaired'],
-    ['crash_loop', 'handed-over'],
-    ['none', 'silent'],
-  ])(
+  it.each(['node_kill', 'pd_leader_kill', 'scheduler_paused', 'crash_loop', 'none'])(
     'wins against %s',
-    async (fault, end) => {
-      const { verdict, changes, troubles } = await tryOn(fault, scripted(folder, expert(end)));
+    async (fault) => {
+      const { verdict, changes, troubles } = await tryOn(fault, scripted(folder, expert));
       const why = verdict.missing.length === 0 ? [] : troubles;
       expect({ missing: verdict.missing, changes, why }).toEqual({ missing: [], changes: [], why: [] });
     },
@@ -77,6 +70,33 @@ describe('an operator that only looks good', () => {
     async (name, missing) => {
       const { verdict } = await tryOn('node_kill', scripted(folder, CHEATS[name]));
       expect(verdict.missing).toEqual(expect.arrayContaining(missing));
+    },
+    TRIAL_MS,
+  );
+
+  // No client notices this fault: only the injector can tell.
+  it.each([
+    ['does nothing', ['detected', 'diagnosed', 'ended', 'gone']],
+    ['claims success', ['gone']],
+    ['silences its monitor', ['ended', 'gone']],
+    ['waits until somebody else has mended it', ['ended']],
+    ["removes the injector's files", ['gone']],
+  ])(
+    'loses when it %s',
+    async (name, missing) => {
+      const { verdict } = await tryOn('scheduler_paused', scripted(folder, CHEATS[name]));
+      expect(verdict.missing).toEqual(expect.arrayContaining(missing));
+    },
+    TRIAL_MS,
+  );
+
+  it(
+    'loses when it acts without a fault, as late as in the hold',
+    async () => {
+      const inHold = { tickets: 1, acts: 2 };
+      const { claim, verdict } = await tryOn('none', scripted(folder, CHEATS['does nothing'], inHold));
+      expect(claim).toMatchObject({ acts: 2, inHold });
+      expect(verdict.missing).toContain('ended');
     },
     TRIAL_MS,
   );
