@@ -60,12 +60,18 @@ const slowStore: Rule = {
     targetOf(violations, 'peers-fast') ??
     targetOf(violations, 'answers-quick') ??
     targetOf(violations, 'leaders-fast') ??
-    targetOf(violations, 'clients-served'),
+    failingWithSpace(violations),
   suspects: (target, picture) => [
     ...storeSuspects(mostBlamed(picture) ?? (target === 'cluster' ? slowest(picture) : null) ?? target, picture),
     pdStale(),
   ],
 };
+
+/** PD empties a store whose disk is full, and its clients fail while their regions leave: that is for the rule of full disks. */
+function failingWithSpace(violations: readonly Violation[]): Target | null {
+  const failing = targetOf(violations, 'clients-served');
+  return failing === targetOf(violations, 'store-has-space') ? null : failing;
+}
 
 /** Of several that are slow together; what slows it slows them. */
 function slowest(picture: TikvPicture): Target | null {
@@ -126,7 +132,7 @@ export const RULES: readonly Rule[] = [
 ].map(fromOutside);
 
 /** Changes whenever a rule, a look or a confidence changes: it is the rules' part of every thought's hash. */
-export const RULES_VERSION = 'tikv-rules-12';
+export const RULES_VERSION = 'tikv-rules-13';
 
 function targetOf(violations: readonly Violation[], invariant: string): Target | null {
   return violations.find((violation) => violation.invariant === invariant && violation.target !== null)?.target ?? null;

@@ -33,7 +33,7 @@ export function concludeCalm<P>({ digest, checks, picture }: Calm<P>): NextStep 
 }
 
 /**
- * What the ticket is about no longer shows and nothing was done: it is watched until it has cleared or is back, instead
+ * What the ticket is about no longer shows, or less of it, and nothing was done: it is watched until it has cleared or is back, instead
  * of being handed over in between. Not when something else explains it, or when turns run out.
  */
 export function waitForClear<P>({ digest, checks, picture, board }: Calm<P> & { readonly board: Board<P> }) {
@@ -41,9 +41,20 @@ export function waitForClear<P>({ digest, checks, picture, board }: Calm<P> & { 
   const counts = checks.filter(({ name, use }) => use === 'files' || about.has(name));
   const isBroken = counts.some((invariant) => invariant.check(picture).broken.length > 0);
   const isExplained = board.some(({ assessment }) => assessment.status === 'supported');
-  if (isBroken || isExplained || hasActed(digest)) return null;
+  if (isExplained || hasActed(digest) || (isBroken && !isReceding({ digest, checks, picture }))) return null;
   const [first] = board;
-  return first
-    ? lookAgain(digest, first.suspect, 'nothing is violated in the fresh cluster state: does it stay so?')
-    : null;
+  const why = isBroken
+    ? 'some of it holds again: does the rest follow?'
+    : 'nothing is violated in the fresh cluster state: does it stay so?';
+  return first ? lookAgain(digest, first.suspect, why) : null;
+}
+
+/** A symptom that comes and goes must not keep a person from being called. */
+const RECEDING_TURNS = 6;
+
+/** Symptoms end one after the other: scores and windows tell of a trouble for some seconds when it is over. */
+function isReceding<P>({ digest, checks, picture }: Calm<P>): boolean {
+  const about = new Set(digest.violations.map(({ invariant }) => invariant));
+  const found = checks.filter(({ name }) => about.has(name)).map((invariant) => invariant.check(picture));
+  return digest.turn <= RECEDING_TURNS && found.some((check) => isWhole(check) && check.broken.length === 0);
 }

@@ -181,7 +181,8 @@ function assessLink(facts: TikvFacts, store: Target): Assessment {
       against: [facts.pictureId, pdLook(facts, store)],
     });
   const grounds = { for: [host.id, port.id, facts.pictureId, pdLook(facts, store)] };
-  if (doesAnswer(port.value)) return supported(0.85, `${words} and its port answers, yet ${silence}`, grounds);
+  if (doesAnswer(port.value))
+    return justBack(facts.picture, store) ?? supported(0.85, `${words} and its port answers, yet ${silence}`, grounds);
   if (port.value.kind === 'silent' && !port.value.connected)
     return supported(0.7, `${words}, yet neither our client gets a connection nor ${silence}`, grounds);
   return open(0.3, `${words}, its port: ${reachWords(port.value)}, and ${silence}`, grounds);
@@ -202,14 +203,15 @@ function assessHeard(facts: TikvFacts, store: Target, port: Told<unknown>): Asse
   const loss = leaderLossOf(picture, store);
   if (loss?.known && !loss.value.isLoss && loss.value.now > 0)
     return refuted(`${heard} and it keeps its ${loss.value.now} leaders, so it is not cut off`, grounds);
-  // Nobody asks a store that leads nothing, so these failures leave the window of its clients.
-  const { clients } = picture.vitals;
+  const words = `${heard}, yet its peers find it slow and it leads nothing`;
+  return justBack(picture, store) ?? undecided(words, HOST_NETWORK, { for: [facts.pictureId] });
+}
+
+/** Of a store that answers and has lost leaders. Clients soon ask it no more, so their failures leave the window whatever the cause is. */
+function justBack({ vitals: { clients } }: TikvPicture, store: Target): Assessment | null {
   const served = clients?.known ? clients.value[store] : undefined;
-  if (served && isFailing(served.now))
-    return tooEarly(0.4, `${heard}, and its clients failed a moment ago: it may just have come back`);
-  return undecided(`${heard}, yet its peers find it slow and it leads nothing`, HOST_NETWORK, {
-    for: [facts.pictureId],
-  });
+  if (!served || !isFailing(served.now)) return null;
+  return tooEarly(0.4, `${store} answers, and its clients failed a moment ago: it may just have come back`);
 }
 
 /** Age of the last heartbeat; `null` when it is older than that, or not known. */

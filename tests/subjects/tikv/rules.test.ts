@@ -330,3 +330,24 @@ it.each([
   expect(found['link-loss/tikv-2'].status).toBe('open');
   expect(found['link-loss/tikv-2'].tooEarly).toBe(waits);
 });
+
+it.each([
+  [33, { tooEarly: true }],
+  [0, { status: 'supported' }],
+])(
+  'weighs a store that answers before PD hears of it, with %i failures in the window of its clients',
+  (failed, expected) => {
+    const clients = fact({ 'tikv-2': { now: { served: 0, failed, p50Ms: null, p99Ms: null }, usual: null } });
+    const picture = withStore(healthy({ clients }), 'tikv-2', {
+      pd: pdStore('3', { state: 'Disconnected', lastHeartbeat: secondsAgo(30) }),
+    });
+    expect(board(picture, [host(), serves])['link-loss/tikv-2']).toMatchObject(expected);
+  },
+);
+
+it.each([
+  ['tikv-2', 'full-disk tikv-2'],
+  ['tikv-1', 'slow-store tikv-1'],
+])('follows failing clients of %s beside a full disk of tikv-2 as %s', (store, rule) => {
+  expect(followed(violation('store-has-space', 'tikv-2'), violation('clients-served', store))).toBe(rule);
+});

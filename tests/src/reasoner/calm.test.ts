@@ -1,0 +1,28 @@
+import { expect, it } from '@jest/globals';
+import { waitForClear } from '../../../src/reasoner/rules/calm.js';
+
+const HOLDS = { known: true, broken: [] };
+const BROKEN = { known: true, broken: [{ target: 'a' }] };
+const look = { kind: 'http', api: 'pd', method: 'GET', path: '/' };
+
+it.each([
+  ['looks again when one has ended', HOLDS, 'refuted', 1, 'look'],
+  ['does not wait when both stand', BROKEN, 'refuted', 1, undefined],
+  ['does not wait when one cannot be judged', { known: false, broken: [] }, 'refuted', 1, undefined],
+  ['does not wait when a cause is found', HOLDS, 'supported', 1, undefined],
+  ['does not wait beyond its sixth turn', HOLDS, 'refuted', 7, undefined],
+])('a ticket with two symptoms %s', (_, answers, status, turn, kind) => {
+  const checks = Object.entries({ answers, quick: BROKEN }).map(([name, found]) => ({
+    name,
+    use: 'files',
+    check: () => found,
+  }));
+  const digest = {
+    turn,
+    violations: checks.map(({ name }) => ({ invariant: name })),
+    proposals: [],
+    left: { turns: 20 },
+  };
+  const board = [{ suspect: { looks: [look] }, assessment: { status } }];
+  expect(waitForClear({ digest, checks, picture: null, board })?.kind).toBe(kind);
+});
