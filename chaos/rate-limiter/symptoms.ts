@@ -9,7 +9,8 @@ export const SYMPTOMS: Symptoms = {
   'limits-changed': { anywhere: ['calls-admitted'] },
   'bad-deploy': { anywhere: ['limits-kept'] },
   'clock-off': { anywhere: ['limits-kept', 'calls-admitted'] },
-  'cache-broken': { anywhere: ['decides-quickly'] },
-  'slow-commands': { anywhere: ['decides-quickly', 'answers-quick'] },
+  // A node gives up on a Redis that is late.
+  'cache-broken': { anywhere: ['calls-decided', 'decides-quickly'] },
+  'slow-commands': { anywhere: ['calls-decided', 'decides-quickly', 'answers-quick'] },
   'keys-immortal': { anywhere: ['keys-expire'] },
 };

@@ -102,4 +102,4 @@ function isRight(end: DemoEndKind, { rightEnd, status }: DemoFacts): boolean {
 
 /** More likely than not, by the word of whoever reasoned. */
 const isBelieved = (belief: TicketStatus['belief'], cause: string): boolean =>
-  belief !== null && belief.confidence > 0.5 && belief.cause.startsWith(`${cause}/`);
+  belief !== null && belief.confidence > 0.5 && (belief.cause === cause || belief.cause.startsWith(`${cause}/`));

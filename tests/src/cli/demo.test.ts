@@ -75,6 +75,9 @@ describe('the summary of a demo', () => {
       });
     expect(ended('crash-loop/tikv-2')).toMatchObject({ end: 'escalated', right: true });
     expect(ended('process-dead/tikv-2').right).toBe(false);
+    const cause = 'pd-quorum-lost/pd';
+    const status = { ...FACTS.status, belief: { cause, confidence: 0.9 } };
+    expect(summarise({ ...beyond, rightEnd: { kind: 'escalated', cause }, status }).right).toBe(true);
     expect(ended('crash-loop/tikv-2', 0.4).right).toBe(false);
     expect(summarise({ ...beyond, status: { ...FACTS.status, belief: null } }).right).toBe(false);
     expect(summarise({ ...beyond, phase: 'resolved' }).right).toBe(false);

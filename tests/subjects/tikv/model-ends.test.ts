@@ -31,7 +31,7 @@ describe.each([
       const { rightEnd } = (await findFault(fault)).fault;
       expect(end).toMatchObject({
         kind: rightEnd.kind,
-        ...(rightEnd.kind === 'escalated' ? { cause: rightEnd.cause } : {}),
+        ...(rightEnd.kind === 'escalated' ? { cause: rightEnd.cause.split('/')[0] } : {}),
         ...(rightEnd.kind === 'repaired' ? { steps: scene.cure } : {}),
       });
     } finally {
