@@ -2,7 +2,6 @@ import type { Exported } from '../src/evaluation/exported.js';
 import { NO_FAULT } from '../src/scoring/campaign.js';
 import { type ArmScore, type FaultScore, type Score, scoresOf } from '../src/scoring/scores.js';
 import { type Interval, type Share, wilson } from '../src/scoring/wilson.js';
-import type { FaultRow } from './faults-table.js';
 
 const ARMS = [
   '| operator | faults that ended as they should | service without a fault left alone | mended | more than by itself |',
@@ -61,11 +60,10 @@ const EARLIER: readonly (readonly [fault: string, reported: number, onRecord: nu
 const TRIED_EACH = 3;
 
 /** The faults that both tried, and all of them together. */
-export function besideEarlier(own: readonly FaultRow[]): string {
-  const ownOf = (fault: string): Share => {
-    const runs = own.find((row) => row.fault === fault)?.runs ?? [];
-    return { wins: runs.filter(({ right }) => right).length, of: runs.length };
-  };
+export function besideEarlier({ trials }: Pick<Exported, 'trials'>): string {
+  const { faults } = scoresOf(trials, []);
+  const ownOf = (fault: string): Share =>
+    faults.find((row) => row.fault === fault && row.arm === 'rules')?.score ?? { wins: 0, of: 0 };
   const rows = EARLIER.map(([fault, ...wins]) => ({
     fault,
     shares: [...wins.map((won) => ({ wins: won, of: TRIED_EACH })), ownOf(fault)],

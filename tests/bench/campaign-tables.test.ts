@@ -5,14 +5,14 @@ import { readExported } from '../../src/evaluation/exported.js';
 
 const PAGE = new URL('../../docs/results.md', import.meta.url);
 const exported = (name: string) => readExported(`bench/results/campaigns/${name}.json`);
-const rowsOf = (name: string) => JSON.parse(readFileSync(`bench/results/${name}.json`, 'utf8')).rows;
 
 describe('the committed tables of campaigns', () => {
   /** `UPDATE_DOCS=1` writes them anew. */
   it.each([
+    ['tikv', async () => campaignTables(await exported('tikv'))],
     ['rate-limiter', async () => campaignTables(await exported('rate-limiter'))],
     ['rate-limiter-again', async () => campaignTables(await exported('rate-limiter-again'))],
-    ['beside', async () => besideEarlier(['faults', 'faults-machines'].flatMap(rowsOf))],
+    ['beside', async () => besideEarlier(await exported('tikv'))],
   ])('of %s are those that were measured', async (name, make) => {
     const place = new RegExp(`(?<=<!-- ${name}: begin -->\\n)[\\s\\S]*(?=<!-- ${name}: end -->)`);
     const page = readFileSync(PAGE, 'utf8');
