@@ -31,12 +31,17 @@ function start(name: string): TestWorker {
   return worker;
 }
 
+/** Every watch that was seen given out: to whom, of what, when. */
+const givenOut = new Set<string>();
+const givenTo = (worker: TestWorker) => [...givenOut].filter((watch) => watch.startsWith(worker.identity())).length;
+
 /** Resolves once each subject is watched by this worker. */
 const allWatchedBy = (worker: TestWorker, options = TAKEN_OVER) => {
   let seen: unknown;
   const look = async () => {
     const watchers = await readWatchers(server.connected.client, TASK_QUEUE);
     seen = watchers;
+    for (const { by, subject, since } of watchers) givenOut.add(`${by} ${subject} ${since}`);
     const isAll = watchers.length === clusters.length && watchers.every(({ by }) => by?.startsWith(worker.identity()));
     return isAll || undefined;
   };
@@ -89,8 +94,10 @@ describe('several workers', () => {
 
     const third = start('third');
     await until('the third is up', () => (third.isUp() ? true : undefined), { deadlineMs: 120_000 });
+    const whileAwake = givenTo(second);
     second.signal('SIGSTOP');
     await allWatchedBy(third);
+    expect(givenTo(second) - whileAwake).toBeLessThanOrEqual(1);
     second.signal('SIGCONT');
     const { out: status } = await medic('status', '--home', third.home);
     expect(status.filter((line) => /^c\d\t/.test(line))).toEqual(

@@ -1,6 +1,6 @@
 import type { WorkerOptions } from '@temporalio/worker';
 
-type Slots = Pick<WorkerOptions, 'maxConcurrentActivityTaskExecutions' | 'maxConcurrentActivityTaskPolls'>;
+type Slots = Pick<WorkerOptions, 'maxConcurrentActivityTaskExecutions' | 'activityTaskPollerBehavior'>;
 
 /** What may stand in the way of a subject's own: watches that end, and those of subjects that are cared for no more. */
 const SPARE = 100;
@@ -12,7 +12,8 @@ const SPARE = 100;
 export const watchSlots = (subjects: number): Slots => ({
   maxConcurrentActivityTaskExecutions: subjects + SPARE,
   // Polls of a worker that sleeps or is cut off stay open, and each would swallow a watch for one more heartbeat.
-  maxConcurrentActivityTaskPolls: 1,
+  // SDK 1.24 takes `maxConcurrentActivityTaskPolls` and ignores it.
+  activityTaskPollerBehavior: { type: 'simple-maximum', maximum: 1 },
 });
 
 /** Beyond so many subjects their beats are the larger part of what a server on one machine writes. */
