@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync, readdirSync } from 'node:fs';
 import type { NodeLog } from './node-log.js';
 import { endedRecord, identityOf, type NodeRecord, neverStarted, startedRecord } from './node-record.js';
-import { lookAtProcess, type ProcessIdentity } from './process-look.js';
+import { isAlive, lookAtProcess, type ProcessIdentity } from './process-look.js';
 import type { NodeReport, NodeState, StartAnswer, StopAnswer, UnpauseAnswer } from './report.js';
 import type { NodePlan } from './topology.js';
 
@@ -96,7 +96,10 @@ export function createLabNode({ plan, command, log, now, saved, onChange, onStar
     record: () => record,
     report,
     start: () =>
-      inTurn(() => {
+      inTurn(async () => {
+        // labd learns of an end a moment after the kernel.
+        const identity = identityOf(record);
+        if (identity && !isAlive(identity)) await running?.exited;
         if (running) return { outcome: 'already-running', node: report() };
         begin();
         return { outcome: 'started', node: report() };

@@ -43,6 +43,7 @@ export class StoresInProcess {
   pd: ((regionId: number, storeId: number) => RegionMeta | null) | null = null;
   readonly #running = new Map<number, Running>();
   readonly #disks = new Map<number, CachedDisk>();
+  readonly #lastSteps = new Map<number, (leader: RegionPeer) => void>();
   readonly #times: ClusterTimes;
   readonly #random: () => number;
   #lastId: number;
@@ -159,9 +160,16 @@ export class StoresInProcess {
 
   /** One step, as PD sends it to the leader. */
   async change(regionId: number, changes: readonly PeerChange[]): Promise<void> {
-    const { meta, peerId, storeId } = await this.leader(regionId);
-    const { confVer, version } = meta;
-    this.raft(storeId).obey({ regionId, confVer, version, leader: peerId, kind: 'change peer', changes });
+    const leader = await this.leader(regionId);
+    const { confVer, version } = leader.meta;
+    const toldTerms = new Set<number>();
+    const tell = ({ node, peerId, storeId }: RegionPeer) => {
+      if (toldTerms.has(node.term)) return;
+      toldTerms.add(node.term);
+      this.raft(storeId).obey({ regionId, confVer, version, leader: peerId, kind: 'change peer', changes });
+    };
+    this.#lastSteps.set(regionId, tell);
+    tell(leader);
   }
 
   async transfer(regionId: number, toStores: readonly number[]): Promise<void> {
@@ -175,9 +183,15 @@ export class StoresInProcess {
     return rolesOf(await this.leader(regionId));
   }
 
-  /** Waits until the leader shows exactly these members. */
+  /** Waits until the leader shows exactly these members. A new leader is told the last step again, as by PD: a pause of this process is an election. */
   async settled(regionId: number, members: readonly string[]): Promise<void> {
-    await until(`region ${regionId} is ${members}`, async () => same(await this.members(regionId), members), {
+    const look = async () => {
+      const leader = await this.leader(regionId);
+      const isSettled = same(rolesOf(leader), members);
+      if (!isSettled) this.#lastSteps.get(regionId)?.(leader);
+      return isSettled;
+    };
+    await until(`region ${regionId} is ${members}`, look, {
       deadlineMs: 20_000,
       everyMs: 5,
       seen: () => this.show(regionId),
