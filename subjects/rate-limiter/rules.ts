@@ -72,7 +72,7 @@ const ofRedis = (rule: string, server: Target, picture: LimiterPicture) =>
 export const RULES: readonly Rule[] = [nodeSilent, ...REDIS_RULES, keysImmortal, seenByClients];
 
 /** Changes whenever a rule, a look or a confidence changes. */
-export const RULES_VERSION = `limiter-rules-2, ${REDIS_VERSION}`;
+export const RULES_VERSION = `limiter-rules-3, ${REDIS_VERSION}`;
 
 /** `Subject.firstLooks`: what tells the suspects of the first rule that matches apart, each once. */
 export function firstLooks(violations: readonly Violation[], picture: LimiterPicture): readonly Call[] {

@@ -1,12 +1,12 @@
 import type { Cure, Ending, Playbook } from '../../../subjects/protocol.js';
 import { causeName } from '../../domain/cause.js';
 import type { Digest, PastProposal } from '../../domain/digest.js';
-import type { EvidenceId, Target } from '../../domain/ids.js';
+import { between, type EvidenceId, type Target } from '../../domain/ids.js';
 import type { NextStep } from '../../domain/next-step.js';
 import type { NamedAlternative } from '../../domain/proposal.js';
 import { callBytes } from '../../domain/query.js';
 import type { Board, Judged } from './board.js';
-import { lookAgain } from './looks.js';
+import { hasTurnsToSpare, lookAgain } from './looks.js';
 
 export interface Decision<P> {
   readonly digest: Digest;
@@ -26,7 +26,7 @@ const PATIENCE = 3;
 export function decide<P>({ digest, board, target, playbooks }: Decision<P>): NextStep {
   const standing = byConfidence(board.filter(({ assessment }) => assessment.status === 'supported'));
   const [leading, rival] = standing;
-  if (!leading) return escalate(undecidedWords(board) ?? `nothing explains what is wrong with ${target}`);
+  if (!leading) return withoutCause({ digest, board, target });
   if (rival && leading.assessment.confidence - rival.assessment.confidence < TELLS_APART)
     return escalate(`${nameOf(leading)} and ${nameOf(rival)} cannot be told apart`);
   const { ending } = leading.suspect;
@@ -36,6 +36,19 @@ export function decide<P>({ digest, board, target, playbooks }: Decision<P>): Ne
   const obstacle = obstacleOf(digest, leading);
   if (obstacle) return escalate(`${nameOf(leading)}: ${obstacle}`);
   return askWhatWasMissing(digest, board) ?? propose({ digest, board, leading, cure });
+}
+
+/** Kernels and clients tell means of ten seconds: for so long they hide a trouble that has begun, and show one that is over. */
+const MEASURED_AFTER_MS = 12_000;
+
+function withoutCause<P>({ digest, board, target }: Omit<Decision<P>, 'playbooks'>): NextStep {
+  const undecided = undecidedWords(board);
+  if (undecided) return escalate(undecided);
+  const why = `nothing explains what is wrong with ${target}`;
+  const ages = digest.violations.map(({ since }) => between(since, digest.at));
+  const forMs = MEASURED_AFTER_MS - Math.max(0, ...ages);
+  const isEarly = ages.length > 0 && forMs > 0 && hasTurnsToSpare(digest);
+  return isEarly ? { kind: 'wait', why: `${why} yet, which began seconds ago`, forMs } : escalate(why);
 }
 
 /** What a plan came back for may have changed since it was asked, and is asked again before the plan is proposed again. */

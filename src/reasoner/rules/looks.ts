@@ -17,12 +17,14 @@ const TRIES = 2;
 /** Turns that are kept for the end of the story when only time can tell. */
 const TURNS_IN_RESERVE = 3;
 
+export const hasTurnsToSpare = ({ left }: Digest): boolean => left.turns > TURNS_IN_RESERVE;
+
 /** The looks to be made now, or `null` when everything that can be seen has been seen. */
 export function nextLooks<P>({ digest, board }: { digest: Digest; board: Board<P> }): NextStep | null {
   const calls = looksOf(board.map(({ suspect }) => suspect));
   const missing = calls.filter((call) => isMissing(digest, call));
   if (missing.length > 0) return look(missing, `to tell apart: ${claims(board)}`);
-  if (digest.left.turns <= TURNS_IN_RESERVE) return null;
+  if (!hasTurnsToSpare(digest)) return null;
   return waitingForReturn(board) ?? waitingForFacts(digest, calls) ?? waitingForTime(board);
 }
 
@@ -45,8 +47,8 @@ function waitingForFacts(digest: Digest, calls: readonly Call[]): NextStep | nul
 }
 
 /** The looks of one suspect once more; `null` when the turns that are left are for the end of the story. */
-export function lookAgain<P>({ left }: Digest, suspect: Suspect<P>, why: string): NextStep | null {
-  return left.turns <= TURNS_IN_RESERVE || suspect.looks.length === 0 ? null : look(suspect.looks, why);
+export function lookAgain<P>(digest: Digest, suspect: Suspect<P>, why: string): NextStep | null {
+  return hasTurnsToSpare(digest) && suspect.looks.length > 0 ? look(suspect.looks, why) : null;
 }
 
 function waitingForTime<P>(board: Board<P>): NextStep | null {

@@ -22,7 +22,7 @@ const dark: Violation = {
   target: 'lamp-1',
   severity: 'high',
   message: 'lamp-1 is dark',
-  since: instant(NOW),
+  since: instant(NOW - 12_000),
   fingerprint: 'lamps:lit:lamp-1',
 };
 
@@ -256,6 +256,17 @@ describe('the rules reasoner decides', () => {
   it('to hand over when nothing stands', async () => {
     const step = await next(engine(suspect('burnt', refuted), suspect('unplugged', { status: 'open' })), digest());
     expect(step).toEqual({ kind: 'escalate', why: 'nothing explains what is wrong with lamp-1' });
+  });
+
+  it.each([
+    [[2_000], 20, { kind: 'wait', forMs: 10_000 }],
+    [[-60_000], 20, { kind: 'wait', forMs: 12_000 }],
+    [[2_000, 12_000], 20, { kind: 'escalate' }],
+    [[2_000], 3, { kind: 'escalate' }],
+  ])('of unexplained symptoms that are %j ms old, with %i turns left: %j', async (ages, turns, step) => {
+    const violations = ages.map((age) => ({ ...dark, since: instant(NOW - age) }));
+    const young = digest({ at: instant(NOW), violations, left: { ...digest().left, turns } });
+    expect(await next(engine(suspect('burnt', refuted), suspect('unplugged', refuted)), young)).toMatchObject(step);
   });
 
   it('to hand over a cause without a cure', async () => {
