@@ -1,4 +1,4 @@
-# A few faults in the local lab: is anything badly wrong? About ten minutes on two cores.
+# A few faults in the local lab: is anything badly wrong? About eight minutes on two cores.
 version: 1
 name: smoke
 subject: tikv
@@ -6,3 +6,4 @@ faults: [node_kill, process_pause, scheduler_paused, crash_loop]
 arms:
   - { operator: rules, repeats: 1 }
   - { operator: none, repeats: 1 }
+parallel: 2
