@@ -43,6 +43,8 @@ export interface MachinesType {
    * @throws MedicError `MEDIC_USAGE` for a program that cannot run, `MEDIC_LAB_NO_MACHINES`, `MEDIC_LAB_RUNNING`, `MEDIC_LAB_FAILED`
    */
   launch(options: MachinesOptions): Promise<LaunchedMachines>;
+  /** Throws `MEDIC_USAGE` where no lab could run with these. */
+  checkPrograms(programs: MachinesOptions['programs']): void;
   /** Ends the machines of a folder, whoever started them. */
   end(dir: string, how?: { readonly atOnce: boolean }): Promise<'ended' | 'not-running'>;
   /** What is known about the service, with the invariants that each sample of such a cluster tells. */

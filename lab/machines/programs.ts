@@ -37,8 +37,14 @@ type Programs = Pick<ClusterWish, 'pdServer' | 'tikvServer'>;
 export const programWords = ({ pdServer, tikvServer }: Programs): string =>
   pdServer ? `PD real, TiKV ${tikvServer ? 'real' : 'stand-in'}` : 'stand-in';
 
-function namedPrograms({ pdServer, tikvServer }: Programs): Programs {
-  if (!pdServer) throw new MedicError('MEDIC_USAGE', 'a real TiKV needs a real PD', 'Name it by --pd-server, too.');
+/** With their whole paths. Throws as `wishFor` does. */
+export function namedPrograms({ pdServer, tikvServer }: Programs): Programs {
+  if (!pdServer)
+    throw new MedicError(
+      'MEDIC_USAGE',
+      'a real TiKV needs a real PD',
+      'Name it, too: by --pd-server, or among the `programs` of a campaign.',
+    );
   for (const [option, file] of Object.entries({ '--pd-server': pdServer, '--tikv-server': tikvServer }))
     if (file && !isProgram(file))
       throw new MedicError('MEDIC_USAGE', `${option} ${file} is no program that can run`, 'Name the file itself.');

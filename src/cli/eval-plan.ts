@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { dirname, resolve } from 'node:path';
-import { LAB_TYPES } from '../../subjects/list.js';
+import { LAB_TYPES, labTypeNamed } from '../../subjects/list.js';
 import { agentFile, loadAgent } from '../config/agent.js';
 import { type KnownFaults, parseCampaign } from '../config/campaign.js';
 import { loadMedic } from '../config/medic.js';
@@ -31,7 +31,7 @@ export async function beginCampaign(
   screen: Screen,
 ): Promise<CampaignFiles> {
   const { text } = await readConfigText(file);
-  const asked = parseCampaign({ path: file, text }, await knownFaults());
+  const asked = await withPrograms(parseCampaign({ path: file, text }, await knownFaults()), dirname(file));
   const prompts: Record<string, string> = {};
   for (const { name, prompt } of asked.arms)
     if (prompt !== undefined) prompts[name] = await readPrompt(resolve(dirname(file), prompt));
@@ -51,6 +51,19 @@ export async function knownFaults(): Promise<ReadonlyMap<string, KnownFaults>> {
     return [type.name, { faults: faults.map(({ name }) => name), decoys }] as const;
   });
   return new Map(await Promise.all(known));
+}
+
+/** With their whole paths, once they are known to run: it may be resumed from any folder. */
+async function withPrograms(campaign: Campaign, folder: string): Promise<Campaign> {
+  if (campaign.lab === 'local') return campaign;
+  const machines = await (await labTypeNamed(campaign.subject).lab()).machines?.();
+  if (!machines)
+    throw new MedicError('MEDIC_USAGE', `there is no lab of machines for ${campaign.subject}`, 'Set `lab: local`.');
+  if (!campaign.programs) return campaign;
+  const named = Object.entries(campaign.programs);
+  const programs = Object.fromEntries(named.map(([name, file]) => [name, resolve(folder, file)]));
+  machines.checkPrograms(programs);
+  return { ...campaign, programs };
 }
 
 /** Its text, once it is known to be a prompt. */

@@ -8,7 +8,7 @@ import type { Score } from '../scoring/scores.js';
 import type { Interval } from '../scoring/wilson.js';
 import { age } from './age.js';
 import { EXIT } from './exit-codes.js';
-import { printJson, type Screen } from './screen.js';
+import { jsonText, printJson, type Screen } from './screen.js';
 import { printTable } from './table.js';
 
 export interface EvalOptions {
@@ -62,7 +62,8 @@ export function restWords(files: CampaignFiles): string {
 export function printScores(files: CampaignFiles, screen: Screen): void {
   const { arms, faults, voids } = scoresIn(files);
   for (const { arm, wins, leftAlone, lift } of arms) {
-    screen.out(`${arm}: ${scoreWords(wins)} as they should; without a fault ${scoreWords(leftAlone)} left alone`);
+    const alone = leftAlone.of === 0 ? '' : `; without a fault ${scoreWords(leftAlone)} left alone`;
+    screen.out(`${arm}: ${scoreWords(wins)} as they should${alone}`);
     if (lift) screen.out(`${arm}: mended more often than by itself by ${intervalWords(lift)}`);
   }
   if (voids.length > 0) screen.out(`${voids.length} trials say nothing: ${voids[0]?.why}`);
@@ -81,11 +82,21 @@ const scoreWords = ({ wins, of, interval }: Score): string =>
 
 const intervalWords = ({ low, high }: Interval): string => `${Math.round(100 * low)} to ${Math.round(100 * high)} %`;
 
+/** JSON and CSV stay in the campaign's folder: beside `out` they might replace files of the user. */
 export async function writeReport(files: CampaignFiles, home: string, out?: string): Promise<string> {
-  const file = out ?? join(evalHome(home), files.campaign.name, 'report.html');
+  const stem = join(evalHome(home), files.campaign.name, 'report');
+  const file = out ?? `${stem}.html`;
   writeFileSync(file, await reportOf(files));
+  writeFileSync(`${stem}.json`, `${exportOf(files)}\n`);
+  writeFileSync(`${stem}.csv`, csvOf(files.records()));
   return file;
 }
+
+const exportOf = (files: CampaignFiles): string =>
+  jsonText('evaluation', {
+    ...{ campaign: files.campaign, conditions: files.conditions, prompts: files.prompts() },
+    ...{ scores: scoresIn(files), trials: files.records() },
+  });
 
 /** `medic eval report NAME [--out FILE]` */
 export async function evalReport(
@@ -105,11 +116,7 @@ export async function exportEval(
 ): Promise<number> {
   const files = openCampaign(home, name);
   if (csv) screen.part(csvOf(files.records()));
-  else
-    printJson(screen, 'evaluation', {
-      ...{ campaign: files.campaign, conditions: files.conditions, prompts: files.prompts() },
-      ...{ scores: scoresIn(files), trials: files.records() },
-    });
+  else screen.out(exportOf(files));
   return EXIT.ok;
 }
 

@@ -89,5 +89,7 @@ export function wantsColour({ env, isTty }: { readonly env: ScreenParts['env']; 
 }
 
 /** JSON with the version of its form; one value, two spaces. */
-export const printJson = (screen: Screen, kind: string, value: unknown): void =>
-  screen.out(JSON.stringify({ apiVersion: 'medic/v1', kind, value }, null, 2));
+export const jsonText = (kind: string, value: unknown): string =>
+  JSON.stringify({ apiVersion: 'medic/v1', kind, value }, null, 2);
+
+export const printJson = (screen: Screen, kind: string, value: unknown): void => screen.out(jsonText(kind, value));

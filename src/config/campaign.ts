@@ -46,6 +46,7 @@ const CampaignFile = z
     name: name('tikv-weekly'),
     subject: z.string().min(1),
     lab: z.enum(['local', 'machines']).default('local'),
+    programs: z.record(z.string(), z.string().min(1)).optional(),
     profile: z.enum(['fast', 'real']).default('fast'),
     faults: z.union([z.literal('all'), z.array(z.string().min(1)).min(1)], {
       error: 'must be `all`, or a list of names that `medic chaos list` shows',
@@ -75,11 +76,12 @@ export interface KnownFaults {
  * @param known - by kind of service
  */
 export function parseCampaign(text: YamlText, known: ReadonlyMap<string, KnownFaults>): Campaign {
-  const checked = CampaignFile.superRefine(({ subject, faults }, context) => {
+  const checked = CampaignFile.superRefine(({ subject, faults, lab, programs }, context) => {
     const all = known.get(subject)?.faults;
     const say = (path: readonly (string | number)[], message: string, input: unknown) =>
       context.addIssue({ code: 'custom', path: [...path], message, input });
     if (!all) return say(['subject'], `must be one of ${[...known.keys()].join(', ')}`, subject);
+    if (programs && lab !== 'machines') say(['programs'], 'needs `lab: machines`', programs);
     for (const [at, fault] of faults === 'all' ? [] : faults.entries())
       if (!all.includes(fault)) say(['faults', at], 'must be a name that `medic chaos list` shows', fault);
   }).refine(({ withoutFault, transients, lookalikes }) => withoutFault + transients + lookalikes <= MOST_BESIDE, {

@@ -14,6 +14,8 @@ export interface Site {
   readonly kind: LabType;
   readonly lab: Lab;
   readonly profile: ProfileName;
+  /** What runs on its machines, in words. Absent: it has none. */
+  readonly programs?: string;
   /** The medic.yaml that describes it; `null`: it is a lab, which Medic knows. */
   readonly configFile: string | null;
   end(): Promise<void>;
@@ -21,7 +23,7 @@ export interface Site {
 
 export interface SiteWish {
   readonly type: LabSubjectType;
-  readonly campaign: Pick<Campaign, 'lab' | 'profile' | 'like'>;
+  readonly campaign: Pick<Campaign, 'lab' | 'profile' | 'like' | 'programs'>;
   /** What the fault wants it to be like. */
   readonly shape: Readonly<Record<string, number>>;
   readonly folder: string;
@@ -36,13 +38,13 @@ const HEALTHY_WITHIN_MS = { fast: 60_000, real: 300_000 };
 
 /** Makes it and waits until it is healthy. It ends with this process at the latest. Throws `MEDIC_LAB_UNHEALTHY`. */
 export async function openSite({ type, campaign, shape, folder }: SiteWish): Promise<Site> {
-  const { profile, like } = campaign;
+  const { profile, like, programs = {} } = campaign;
   const kind = await type.lab();
   const opened = await inTurn(() =>
     (campaign.lab === 'local' ? openLocal : openMachines)(kind, {
       dir: labIn(folder),
       shape: { stores: STORES, ...like?.shape, ...shape },
-      ...{ profile, versions: like?.versions },
+      ...{ profile, programs, versions: like?.versions },
     }),
   );
   try {
@@ -76,6 +78,7 @@ const labIn = (folder: string): string => join(folder, 'lab');
 interface Place extends Pick<SiteWish, 'shape'> {
   readonly dir: string;
   readonly profile: ProfileName;
+  readonly programs: NonNullable<Campaign['programs']>;
   readonly versions: Likeness['versions'] | undefined;
 }
 
@@ -86,11 +89,11 @@ async function openLocal(kind: LabType, { dir, shape, profile }: Place): Promise
   return { lab: await launched.ready, profile, configFile: null, end: launched.stop };
 }
 
-async function openMachines(kind: LabType, { dir, shape, profile, versions }: Place): Promise<Opened> {
+async function openMachines(kind: LabType, { dir, shape, profile, programs, versions }: Place): Promise<Opened> {
   const machines = await kind.machines?.();
   if (!machines) throw new MedicError('MEDIC_USAGE', 'there is no lab of machines for this kind of service');
   const launched = await machines.launch({
-    ...{ dir, stores: shape.stores ?? STORES, shape, profile, programs: {}, versions, leash: 'pipe' },
+    ...{ dir, stores: shape.stores ?? STORES, shape, profile, programs, versions, leash: 'pipe' },
     requestsPerSecond: REQUESTS,
     tell: () => undefined,
   });

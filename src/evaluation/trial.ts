@@ -127,6 +127,7 @@ async function tryFault(scene: Scene & { readonly before: State; readonly client
       ...{ ...seen, left, work: outcome.work, load1, effect: confirmation.seen },
       verdict: judgeTrial(seen, site.kind.symptoms),
       clients: { before, during, after },
+      ...(site.programs ? { ranOn: `${site.programs}, times ${site.profile}` } : {}),
     };
   } catch (error) {
     await healInjection({ injection, journal }).catch(() => undefined);

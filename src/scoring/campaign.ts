@@ -21,6 +21,8 @@ export interface Campaign {
   readonly name: string;
   readonly subject: string;
   readonly lab: 'local' | 'machines';
+  /** Files of real programs for its machines, by their name: `pd-server`. */
+  readonly programs?: Readonly<Record<string, string>>;
   readonly profile: ProfileName;
   readonly faults: readonly string[];
   readonly arms: readonly Arm[];

@@ -22,6 +22,7 @@ export interface Evaluation {
 export function pageOf(evaluation: Evaluation): string {
   const { campaign, conditions, planned, records, scores, stories } = evaluation;
   const judged = records.filter((record) => record.kind === 'judged');
+  const ranOn = [...new Set(judged.flatMap((record) => record.ranOn ?? []))].join('; ');
   const open = planned - records.length;
   const { markup } = html`<!doctype html>
 <html lang="en">
@@ -31,7 +32,7 @@ export function pageOf(evaluation: Evaluation): string {
 <style>${{ markup: STYLE }}</style>
 <main id="top">
 <h1>${campaign.name}</h1>
-<p>${campaign.subject}, lab ${campaign.lab}, times ${campaign.profile}, demand ${campaign.demand}, seed ${campaign.seed}${campaign.like ? `, labs like ${tellLikeness(campaign.like)}` : null}. ${conditions}</p>
+<p>${campaign.subject}, lab ${campaign.lab}, ${ranOn || `times ${campaign.profile}`}, demand ${campaign.demand}, seed ${campaign.seed}${campaign.like ? `, labs like ${tellLikeness(campaign.like)}` : null}. ${conditions}</p>
 ${open > 0 ? html`<p class="lost">${open} of ${planned} trials have not ended yet.</p>` : null}
 ${scores.arms.map(headline)}
 <h2>Each fault</h2>
@@ -65,7 +66,7 @@ ${lift ? html`<p>mended more often than by itself by ${percent(lift.low)} to ${p
 function faultRow(row: FaultScore, judged: readonly Judged[]): Html {
   const { fault, arm, score, detectMs, repairMs, provenMs, acts } = row;
   const own = judged.filter(({ trial }) => trial.fault === fault && trial.arm === arm);
-  return html`<tr><td>${fault === NO_FAULT ? 'no fault' : fault}<td>${arm}<td>${score.wins} of ${score.of}<td>${range(score.interval)}<td>${seconds(detectMs)}<td>${seconds(repairMs)}<td>${seconds(provenMs)}<td>${acts ?? '-'}<td>${own.map(dot)}</tr>`;
+  return html`<tr><td>${fault === NO_FAULT ? 'no fault' : fault}<td>${arm}<td>${score.wins} of ${score.of}<td>${range(score.interval)}<td>${seconds(detectMs)}<td>${seconds(repairMs)}<td>${seconds(provenMs)}<td>${acts ?? '-'}<td class="dots">${own.map(dot)}</tr>`;
 }
 
 const dot = ({ trial, verdict }: Judged): Html =>
@@ -87,7 +88,9 @@ h1 { font-size: 1.6rem } h2 { font-size: 1.1rem; margin-top: 2rem }
 table { border-collapse: collapse } td, th { border-bottom: 1px solid var(--line); padding: .25rem .6rem; text-align: left; white-space: nowrap }
 .wide { overflow-x: auto } .headline { border-left: 4px solid var(--line); margin: 1rem 0; padding-left: 1rem } .headline p { margin: 0 }
 .big { font-size: 2rem; font-weight: 600 } .won { color: var(--won) } .lost { color: var(--lost) } .dot { text-decoration: none }
-article { display: none } article:target { display: block } body:has(article:target) main { display: none }
+.dots { min-width: 7rem; white-space: normal }
+@media (max-width: 40rem) { td:first-child { min-width: 8rem; overflow-wrap: anywhere; white-space: normal } }
+article { display: none; overflow-wrap: anywhere } article:target { display: block } body:has(article:target) main { display: none }
 pre { overflow-x: auto; white-space: pre-wrap; word-break: break-word } dt { font-weight: 600; margin-top: .5rem } dd { margin-left: 0 }
 .bar { background: var(--line); display: inline-block; height: .5rem; position: relative; vertical-align: middle; width: 5rem } .bar i { background: currentColor; height: 100%; opacity: .6; position: absolute }
 .times p { margin: .2rem 0 } .times .bar { margin-right: .6rem; width: min(20rem, 45%) } h3 { font-size: 1rem; margin-bottom: .3rem } details pre { margin: .3rem 1rem }

@@ -25,6 +25,8 @@ export interface Judged {
   readonly target: string;
   /** Processes that wanted to run when the fault was made, a minute's mean: a busy machine makes everybody late. */
   readonly load1?: number;
+  /** Of a lab of machines, whose real programs keep their own times: `PD real, TiKV real, times real`. */
+  readonly ranOn?: string;
   /** What the injector saw of the effect. */
   readonly effect: string;
   readonly claim: Claim;

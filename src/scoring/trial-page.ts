@@ -23,15 +23,18 @@ const WORDS: Readonly<Record<(typeof PARTS)[number], string>> = {
   unchanged: 'nothing else was changed',
 };
 
+const WITHOUT_CAUSE = { detected: 'it filed a ticket', diagnosed: 'it named no cause, as there was none to repair' };
+
 /** Why a trial was won or lost. */
 export function trialPage(record: Judged, stories: readonly TicketStory[]): Html {
   const { trial, verdict, claim, target, effect, troubles, left = [], changes, clients, work } = record;
+  const words = 'cause' in record.rightEnd ? WORDS : { ...WORDS, ...WITHOUT_CAUSE };
   return html`<article id="trial-${trial.number}">
 <p><a href="#top">all trials</a></p>
 <h1 class="${isWin(verdict) ? 'won' : 'lost'}">Trial ${trial.number}: ${trial.fault} with ${trial.arm}, ${isWin(verdict) ? 'won' : 'lost'}</h1>
 <p>${record.at}, seed ${trial.seed}${record.load1 === undefined ? null : `, load ${record.load1.toFixed(1)}`}. ${target}: ${effect}</p>
 <h3>Why this verdict</h3>
-<ul>${PARTS.map((part) => html`<li class="${verdict.parts[part] ? 'won' : 'lost'}">${verdict.parts[part] ? 'yes' : 'no'}: ${WORDS[part]}${verdict.parts[part] || verdict.missing.includes(part) ? null : ' (not asked for)'}`)}</ul>
+<ul>${PARTS.map((part) => html`<li class="${verdict.parts[part] ? 'won' : 'lost'}">${verdict.parts[part] ? 'yes' : 'no'}: ${words[part]}${verdict.parts[part] || verdict.missing.includes(part) ? null : ' (not asked for)'}`)}</ul>
 <p>It said: ${claim.end}${claim.cause ? `, because of ${[claim.cause, ...(claim.otherCauses ?? [])].join(' and ')}` : ''}, after ${work.queries} queries and ${claim.acts} acts, for ${work.tokens} tokens and ${work.usd.toFixed(2)} $. The fault was taken away by ${verdict.by}.</p>
 ${claim.inHold ? html`<p>While the service was held: ${claim.inHold.tickets} more tickets, ${claim.inHold.acts} of those acts.</p>` : null}
 ${times(record)}

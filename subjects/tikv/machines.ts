@@ -1,7 +1,8 @@
 import { sshConfigOf } from '../../lab/machines/access.js';
 import { endMachines, launchMachines } from '../../lab/machines/launch.js';
 import { medicYamlOf } from '../../lab/machines/medic-yaml.js';
-import { programWords, wishFor } from '../../lab/machines/programs.js';
+import { namedPrograms, programWords, wishFor } from '../../lab/machines/programs.js';
+import { MedicError } from '../../src/domain/errors.js';
 import type { MachinesType } from '../lab-type.js';
 import { fleetTikv } from './fleet.js';
 
@@ -27,6 +28,12 @@ export const TIKV_MACHINES: MachinesType = {
       configFile: medicYamlOf(dir),
       login: `ssh -F ${sshConfigOf(dir)} ${lab.topology().stores[0]?.name}`,
     };
+  },
+  checkPrograms({ 'pd-server': pdServer, 'tikv-server': tikvServer, ...others }) {
+    const [other] = Object.keys(others);
+    if (other !== undefined)
+      throw new MedicError('MEDIC_USAGE', `the lab runs no ${other}`, 'Name pd-server, or it and tikv-server.');
+    if (pdServer || tikvServer) namedPrograms({ pdServer, tikvServer });
   },
   end: endMachines,
   knowledge() {

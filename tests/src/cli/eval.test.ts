@@ -1,10 +1,12 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
+import { beginCampaign } from '../../../src/cli/eval-plan.js';
 import { createCampaign, openCampaign } from '../../../src/evaluation/files.js';
 import type { Campaign } from '../../../src/scoring/campaign.js';
 import { judgedTrial } from '../../support/judged-trial.js';
+import { paper } from './paper.js';
 import { verbs } from './verbs.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'medic-eval-'));
@@ -48,6 +50,17 @@ it('takes a campaign to another home, as a shell of Windows saves it, and goes o
   });
 });
 
+it('writes a report that says what ran, with JSON and CSV beside it', async () => {
+  const files = createCampaign(homeOf('report'), campaign, { conditions, prompts: { short: 'Be short.' } });
+  files.save({ ...judgedTrial({ trial: files.trials[0] }), ranOn: 'PD real, TiKV real, times real' });
+  const { out, err } = await typed('eval', 'report', 'weekly', '--home', homeOf('report'));
+  expect(err).toEqual([]);
+  const written = (ending: string) => readFileSync(out[0].replace(/html$/, ending), 'utf8');
+  expect(written('html')).toContain('PD real, TiKV real, times real, demand steady');
+  expect(JSON.parse(written('json'))).toMatchObject({ kind: 'evaluation', value: { trials: files.records() } });
+  expect(written('csv').trim().split('\n')).toEqual([expect.stringMatching(/^trial,/), expect.stringMatching(/^1,/)]);
+});
+
 it.each([
   ['a table', 'trial,fault\n1,node_kill\n', 'no JSON of `medic eval export`'],
   ['another answer of Medic', '{"apiVersion":"medic/v1","kind":"tickets","value":{}}', 'kind'],
@@ -59,4 +72,26 @@ it.each([
   const { code, err } = await typed('eval', 'import', file, '--home', homeOf('other'));
   expect([code, err.join('\n')]).toEqual([1, expect.stringContaining(why)]);
   expect(err.join('\n')).toContain('MEDIC_EVAL_UNREADABLE');
+});
+
+function beginWith(more: object) {
+  writeFileSync(join(folder, 'pd'), '#!/bin/sh\n', { mode: 0o755 });
+  const asked = { version: 1, name: 'real', subject: 'tikv', lab: 'machines', faults: 'all', ...more };
+  const file = fileWith('real.yaml', JSON.stringify({ ...asked, arms: [{ operator: 'rules', repeats: 1 }] }));
+  return beginCampaign(file, { home: homeOf('real') }, paper().screen);
+}
+
+it('finds real programs from the folder of the campaign', async () => {
+  await beginWith({ programs: { 'pd-server': 'pd' } });
+  expect(openCampaign(homeOf('real'), 'real').campaign.programs).toEqual({ 'pd-server': join(folder, 'pd') });
+});
+
+it.each([
+  [{ programs: { 'pd-server': 'gone' } }, 'gone is no program that can run'],
+  [{ programs: { pd: 'pd' } }, 'the lab runs no pd'],
+  [{ programs: { 'tikv-server': 'pd' } }, 'a real TiKV needs a real PD'],
+  [{ programs: { 'pd-server': 'pd' }, lab: 'local' }, 'needs `lab: machines`'],
+  [{ subject: 'rate-limiter' }, 'no lab of machines for rate-limiter'],
+])('begins no campaign with %j', async (more, why) => {
+  await expect(beginWith(more)).rejects.toThrow(why);
 });
