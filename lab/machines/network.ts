@@ -24,7 +24,8 @@ const bridgeOf = (dir: string): string => `medic-${tagOf(dir)}`;
  * @throws MedicError `MEDIC_LAB_FAILED` when that one is taken by now
  */
 export function planNetwork(dir: string, wanted?: string): LabNetwork {
-  const taken = Object.values(networkInterfaces()).flatMap((ones = []) => ones.map(({ address }) => address));
+  const running = Object.values(networkInterfaces()).flatMap((ones = []) => ones.map(({ address }) => address));
+  const taken = [...running, ...routedBeside(bridgeOf(dir))];
   const isFree = (prefix: string) => !taken.some((address) => address.startsWith(`${prefix}.`));
   const first = Number.parseInt(tagOf(dir), 16);
   const all = Array.from({ length: 256 }, (_, step) => `10.213.${(first + step) % 256}`);
@@ -32,6 +33,16 @@ export function planNetwork(dir: string, wanted?: string): LabNetwork {
   if (prefix !== undefined) return { bridge: bridgeOf(dir), prefix };
   const why = `the network ${wanted ?? '10.213'}.0 of this lab is in use on this machine`;
   throw new MedicError('MEDIC_LAB_FAILED', why, `End what uses it, or remove ${dir} for a new lab.`);
+}
+
+const ROUTES = '/proc/net/route';
+
+/** Node lists no bridge whose machines were killed, but its route would still take the packets. */
+function routedBeside(bridge: string): readonly string[] {
+  const table = existsSync(ROUTES) ? readFileSync(ROUTES, 'utf8') : '';
+  return [...table.matchAll(/^(\S+)\t([0-9A-F]{8})\t/gm)].flatMap(([, link, destination = '']) =>
+    link === bridge ? [] : [Buffer.from(destination, 'hex').reverse().join('.')],
+  );
 }
 
 /** Where bridges are filtered as routes are, Docker's rules would keep the machines apart. */

@@ -7,7 +7,7 @@ import { runTrial } from '../../../src/evaluation/trial.js';
 import { LAB_TYPES } from '../../../subjects/list.js';
 import { expert, scripted } from '../../support/operators.js';
 
-/** A new lab for each, on machines where there are such: `EVERY_FAULT=1` needs root and a quarter of an hour. */
+/** A new lab for each, on machines where there are such: `EVERY_FAULT=1` needs root and twenty minutes. */
 const isWanted = (fault: string) => Boolean(process.env.EVERY_FAULT) || fault === 'limiter_kill';
 const HOLD_MS = 3_000;
 

@@ -1,0 +1,21 @@
+import { randomUUID } from 'node:crypto';
+import { networkInterfaces } from 'node:os';
+import { afterAll, expect, it } from '@jest/globals';
+import { until } from '../../../tests/support/until.js';
+import { addBridge, planNetwork, removeBridge, tagOf } from '../../machines/network.js';
+import { system } from '../../machines/system.js';
+import { describeMachines } from './possible.js';
+
+describeMachines('the network of a lab whose machines were killed', () => {
+  const dir = randomUUID();
+  afterAll(() => removeBridge(dir));
+
+  it('is free for that lab, and for no other', async () => {
+    const left = planNetwork(dir);
+    await addBridge(left);
+    await system('ip', ['link', 'add', `dead-${tagOf(dir)}`, 'master', left.bridge, 'type', 'veth']);
+    await until('the bridge has no carrier', () => !(left.bridge in networkInterfaces()) || undefined);
+    expect(() => planNetwork('another', left.prefix)).toThrow('is in use');
+    expect(planNetwork(dir, left.prefix)).toEqual(left);
+  });
+});
