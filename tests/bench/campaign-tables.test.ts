@@ -11,7 +11,8 @@ describe('the committed tables of campaigns', () => {
   it.each([
     ['tikv', async () => campaignTables(await exported('tikv'))],
     ['rate-limiter', async () => campaignTables(await exported('rate-limiter'))],
-    ['rate-limiter-again', async () => campaignTables(await exported('rate-limiter-again'))],
+    ['tikv-again', async () => campaignTables(await exported('tikv-again'))],
+    ['real-pd', async () => campaignTables(await exported('real-pd'))],
     ['beside', async () => besideEarlier(await exported('tikv'))],
   ])('of %s are those that were measured', async (name, make) => {
     const place = new RegExp(`(?<=<!-- ${name}: begin -->\\n)[\\s\\S]*(?=<!-- ${name}: end -->)`);
