@@ -30,8 +30,8 @@ export function addEvalVerbs(parent: Parent, { screen, done }: VerbDeps): void {
     .action(async (name, options) => done(await (await results()).evalStatus(name, options, screen)));
   evaluation
     .command('report <campaign>')
-    .description('write it as one HTML file')
-    .option('--out <file>', 'where to (default: beside its trials)')
+    .description('write it as HTML, JSON and CSV')
+    .option('--out <file>', 'for the HTML (default: beside its trials)')
     .addOption(homeOption())
     .action(async (name, options) => done(await (await results()).evalReport(name, options, screen)));
   evaluation
