@@ -7,6 +7,7 @@ import { loadPolicy } from '../config/policy.js';
 import { MedicError } from '../domain/errors.js';
 import { contentFiles } from '../runtime/content.js';
 import { knownNames } from '../runtime/known-names.js';
+import { approvalFindings } from './doctor/approvals.js';
 import type { Screen } from './screen.js';
 
 const DEFAULT = 'medic.yaml';
@@ -48,5 +49,6 @@ async function readAll(path: string | null): Promise<{ readonly warnings: readon
     loadBudget(budgetFile, known),
     loadAgent(agentFile, known),
   ]);
-  return { warnings: [medic, ...read].flatMap(({ warnings = [] }) => warnings) };
+  const approvals = approvalFindings(medic).flatMap(({ state, seen }) => (state === 'fix' ? [seen] : []));
+  return { warnings: [...[medic, ...read].flatMap(({ warnings = [] }) => warnings), ...approvals] };
 }

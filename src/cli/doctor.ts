@@ -16,6 +16,7 @@ import { workflowBundlePath } from '../runtime/replay.js';
 import { temporalCli } from '../runtime/temporal-cli/provide.js';
 import { askHealth } from '../runtime/worker/ask-worker.js';
 import { configFile } from './config-file.js';
+import { approvalFindings } from './doctor/approvals.js';
 import { installationFindings } from './doctor/installation.js';
 import { noSubject, subjectFindings } from './doctor/subjects.js';
 import { workflowFindings } from './doctor/workflows.js';
@@ -63,6 +64,7 @@ export async function doctor(options: DoctorOptions & EntranceOptions, screen: S
       ({ name, version }) => `${name} ${version}`,
     )),
     ...read.findings,
+    ...approvalFindings(read.config),
     ...(await policyFindings(read.config, known)),
     ...(await playbookFindings(read.config)),
     ...(await installationFindings({ home, config: read.config, files, env: process.env, reach })),

@@ -130,6 +130,8 @@ describe('a name of something that is not there any more', () => {
         expect.stringMatching(
           /^warning: \/medic.yaml:8:13 {2}`subjects\[1\].policy`: `rome.yaml` is not a file in .*, so nothing runs on kv-rome$/,
         ),
+        expect.stringMatching(/^warning: kv-paris has .* nobody may approve/),
+        expect.stringMatching(/^warning: kv-rome has .* nobody may approve/),
       ]);
     }
   });

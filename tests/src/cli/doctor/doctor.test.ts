@@ -16,6 +16,7 @@ async function examine(home: string, ...argv: string[]) {
 }
 
 const medic = (endpoint: string, more = '') => `version: 1
+anonymous: { approve: [reversible] }
 subjects:
   - name: east
     type: tikv

@@ -1,0 +1,63 @@
+import { type ApprovalNeed, canBeMet, tellNeed } from '../domain/approval.js';
+import type { RulingKind, Step } from '../domain/proposal.js';
+import { APPROVABLE, type Authority, type Matter, needOf } from './authority.js';
+import { lowest } from './policy-file.js';
+
+/** Whether the approvers in medic.yaml are enough for one subject. */
+export interface ApproverCoverage {
+  /** `partial`: some kinds of plan are granted to nobody, which can be deliberate. `broken`: the configuration cannot work. */
+  readonly kind: 'complete' | 'partial' | 'broken';
+  readonly message: string;
+}
+
+type Scope = Pick<Matter, 'subject' | 'environment' | 'autonomy'>;
+
+const REVERSIBLE: Step['inverse'] = { kind: 'none', why: '' };
+const IRREVERSIBLE: Step['inverse'] = { kind: 'irreversible', why: '' };
+
+/**
+ * Works out who could approve each kind of plan, with the same function that decides real approvals.
+ *
+ * @returns `null` for a subject that is only observed, because it never asks for approval.
+ */
+export function checkApprovers(authority: Authority, scope: Scope): ApproverCoverage | null {
+  const autonomy = lowest(scope.autonomy, authority.autonomy[scope.subject]);
+  if (autonomy === 'observe') return null;
+  const needFor = (inverse: Step['inverse'], ruling: RulingKind, action: string | null = null): ApprovalNeed =>
+    needOf(authority, { ...scope, autonomy, ruling, steps: [{ action, inverse }] });
+  const reversible = needFor(REVERSIBLE, 'needs-approval');
+  const actions = grantedActions(authority).filter((name) => canBeMet(needFor(REVERSIBLE, 'needs-approval', name)));
+  if (!canBeMet(reversible) && actions.length === 0)
+    return { kind: 'broken', message: describeNoApprover({ ...scope, autonomy }) };
+
+  const needs = [
+    { plans: 'reversible steps', need: reversible },
+    { plans: 'irreversible steps', need: needFor(IRREVERSIBLE, 'needs-approval') },
+    { plans: 'unproven plans', need: needFor(REVERSIBLE, 'unproven') },
+  ];
+  const short = needs.filter(({ need }) => need.who.length > 0 && !canBeMet(need));
+  if (short.length > 0) {
+    const problems = short.map(
+      ({ plans, need }) => `${plans} need two approvers, but only ${need.who} may approve them`,
+    );
+    return {
+      kind: 'broken',
+      message: `on ${scope.subject}, ${problems.join('; ')}. Give the role to a second person, or remove the grant`,
+    };
+  }
+  const lines = needs.map(({ plans, need }) => `${plans}: ${canBeMet(need) ? tellNeed(need) : 'nobody may approve'}`);
+  const exceptions = canBeMet(reversible) ? [] : [`only these actions can be approved: ${actions.join(', ')}`];
+  return {
+    kind: needs.every(({ need }) => canBeMet(need)) ? 'complete' : 'partial',
+    message: [...exceptions, ...lines].join('; '),
+  };
+}
+
+function grantedActions({ roles, anonymous }: Authority): string[] {
+  const granted = [...Object.values(roles), anonymous].flatMap((grant) => grant?.approve ?? []);
+  return [...new Set(granted)].filter((name) => !APPROVABLE.some((kind) => kind === name));
+}
+
+const describeNoApprover = ({ subject, autonomy }: Scope): string =>
+  `${subject} has \`autonomy: ${autonomy}\`, but nobody may approve its repairs. Run \`medic identity create\`, ` +
+  `add the person to \`people\`, and give them a role with \`approve: [reversible]\` and \`subjects: [${subject}]\``;
