@@ -2,6 +2,7 @@ import { type Instant, instant } from '../domain/ids.js';
 import type { HttpCall } from '../domain/query.js';
 import type { Objects } from '../evidence/objects.js';
 import { type JournalKey, keyName } from './journal.js';
+import { startTimeout } from './responsive-clock.js';
 
 /** What a call came to. `status` null: no answer, `failure` says why. */
 export interface HttpReply {
@@ -120,13 +121,13 @@ async function sendInTime({
   const own = new AbortController();
   const abort = () => own.abort();
   signal.addEventListener('abort', abort, { once: true });
-  const deadline = setTimeout(abort, timeoutMs);
+  const cancelTimeout = startTimeout(abort, timeoutMs);
   try {
     return await send(own.signal);
   } catch (error) {
     return { status: null, body: '', failure: String(error) };
   } finally {
-    clearTimeout(deadline);
+    cancelTimeout();
     signal.removeEventListener('abort', abort);
   }
 }

@@ -2,6 +2,7 @@ import { execa } from 'execa';
 import { HeadTail } from './head-tail.js';
 import { type Host, NOTHING_RAN, type Outcome, type ShellRequest } from './host.js';
 import { ProcessGroup } from './process-group.js';
+import { startTimeout } from './responsive-clock.js';
 
 export interface LocalHostOptions {
   readonly name: string;
@@ -98,7 +99,7 @@ async function supervise({ child, group, request, output, signal }: Supervised):
     kill = setTimeout(() => group.signal('SIGKILL'), request.killAfterMs);
   };
   const cancel = () => stop('canceled');
-  const deadline = setTimeout(() => stop('timedOut'), request.timeoutMs);
+  const cancelTimeout = startTimeout(() => stop('timedOut'), request.timeoutMs);
   signal?.addEventListener('abort', cancel, { once: true });
   const stream = readOutput(child, request, output);
   try {
@@ -108,7 +109,7 @@ async function supervise({ child, group, request, output, signal }: Supervised):
     stream.destroy();
     return { ...exit, ...ended, leftover: leftover && !ended.timedOut && !ended.canceled, escaped };
   } finally {
-    clearTimeout(deadline);
+    cancelTimeout();
     clearTimeout(kill);
     signal?.removeEventListener('abort', cancel);
   }

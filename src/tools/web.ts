@@ -4,6 +4,7 @@ import { readSecret } from '../config/secret-source.js';
 import { readTls } from '../config/tls-files.js';
 import type { WebTool } from '../config/tools.js';
 import { oneLine } from '../domain/text/plain-text.js';
+import { startTimeout } from '../host/responsive-clock.js';
 
 type Env = Readonly<Record<string, string | undefined>>;
 
@@ -22,7 +23,9 @@ export interface WebAsk {
 
 /** Asks a server of medic.yaml once. Secrets are read anew, so that a renewed one is in force at once. Never throws. */
 export async function askWeb(tool: WebTool, env: Env, { path, headers, signal }: WebAsk): Promise<HttpAnswer> {
-  const late = AbortSignal.timeout(WITHIN_MS);
+  const timeout = new AbortController();
+  const late = timeout.signal;
+  const cancelTimeout = startTimeout(() => timeout.abort(), WITHIN_MS);
   let agent: Agent | undefined;
   try {
     const { serverName: servername, ...sources } = tool.tls ?? {};
@@ -39,6 +42,7 @@ export async function askWeb(tool: WebTool, env: Env, { path, headers, signal }:
     const why = late.aborted ? `no answer within ${WITHIN_MS / 1000} s` : wordsOf(error as Error);
     return { status: null, body: '', failure: why, node: null };
   } finally {
+    cancelTimeout();
     await agent?.destroy();
   }
 }

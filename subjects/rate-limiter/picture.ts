@@ -31,7 +31,7 @@ export interface Silence {
 export interface NodeStatus {
   /** The revision that was deployed. */
   readonly revision: string;
-  /** How far its clock is ahead of ours, in ms; half the time of the answer more or less. */
+  /** How far its clock is ahead of ours, in ms. This is a lower bound: the round trip is not counted as skew. */
   readonly clockAheadMs: number;
   /** Decisions and calls to Redis in the last seconds. */
   readonly lately: Readonly<Record<'allowed' | 'refused' | 'failed' | 'redisCalls', number>>;

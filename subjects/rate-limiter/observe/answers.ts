@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import type { Instant } from '../../../src/domain/ids.js';
 import { gap, known, type Reading } from '../../../src/domain/reading.js';
+import { withTimeout } from '../../../src/host/responsive-clock.js';
 import type { Clients, NodeStatus, Silence } from '../picture.js';
 
 const Count = z.number();
@@ -37,8 +38,12 @@ export async function lookAtNode(asking: Asking): Promise<Reading<NodeStatus | S
   const status = Status.safeParse(answer.json);
   if (!status.success) return gap('its answer is not understood', seen);
   const { clock, ...rest } = status.data;
-  return known({ ...rest, clockAheadMs: Math.round(clock - (sentAt + asking.clock()) / 2) }, seen);
+  return known({ ...rest, clockAheadMs: clockOffsetMs(clock, sentAt, asking.clock()) }, seen);
 }
+
+/** The node read its clock at some point between the request and the reply, so only a time outside that range shows skew. */
+const clockOffsetMs = (nodeTime: number, sentAt: number, receivedAt: number): number =>
+  Math.round(nodeTime - Math.min(Math.max(nodeTime, sentAt), receivedAt));
 
 export async function lookAtClients(asking: Asking): Promise<Reading<Clients>> {
   const seen = { at: new Date(asking.clock()).toISOString() as Instant, source: asking.name };
@@ -50,14 +55,14 @@ export async function lookAtClients(asking: Asking): Promise<Reading<Clients>> {
 
 /** In words, why there was no answer. */
 async function ask({ address, requestMs, signal }: Asking, path: string): Promise<{ readonly json: unknown } | string> {
-  const late = AbortSignal.timeout(requestMs);
   try {
-    const response = await fetch(`http://${address}${path}`, {
-      signal: signal ? AbortSignal.any([late, signal]) : late,
+    return await withTimeout(requestMs, async (timeout) => {
+      const response = await fetch(`http://${address}${path}`, {
+        signal: signal ? AbortSignal.any([timeout, signal]) : timeout,
+      });
+      return { json: await response.json() };
     });
-    return { json: await response.json() };
   } catch (error) {
-    if (late.aborted) return `no answer within ${requestMs} ms`;
     const { code } = ((error as Error).cause ?? {}) as NodeJS.ErrnoException;
     return code === 'ECONNREFUSED' ? 'connection refused' : (code ?? (error as Error).message);
   }

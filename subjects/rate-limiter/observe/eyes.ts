@@ -1,6 +1,7 @@
 import { instant, type Target } from '../../../src/domain/ids.js';
 import type { ProfileName } from '../../../src/domain/profile.js';
 import type { HttpCall } from '../../../src/domain/query.js';
+import { withTimeout } from '../../../src/host/responsive-clock.js';
 import type { StatusOf } from '../../processes/look.js';
 import type { HttpAnswer, SubjectEyes } from '../../protocol.js';
 import type { RedisPicture } from '../../redis/picture.js';
@@ -51,13 +52,14 @@ export function createLimiterEyes(options: LimiterEyesOptions): SubjectEyes<Limi
 }
 
 async function send({ method, path }: HttpCall, { name, address, requestMs, signal }: Asking): Promise<HttpAnswer> {
-  const late = AbortSignal.timeout(requestMs);
   try {
-    const response = await fetch(`http://${address}${path}`, {
-      method,
-      signal: signal ? AbortSignal.any([late, signal]) : late,
+    return await withTimeout(requestMs, async (timeout) => {
+      const response = await fetch(`http://${address}${path}`, {
+        method,
+        signal: signal ? AbortSignal.any([timeout, signal]) : timeout,
+      });
+      return { status: response.status, body: await response.text(), node: name };
     });
-    return { status: response.status, body: await response.text(), node: name };
   } catch (error) {
     const { code } = ((error as Error).cause ?? {}) as NodeJS.ErrnoException;
     const unsent = code === 'ECONNREFUSED' ? ({ sent: false } as const) : {};

@@ -1,4 +1,5 @@
-import { createClient, ErrorReply } from '@redis/client';
+import { ErrorReply, RedisClient } from '@redis/client';
+import { responsiveNow, startTimeout, withTimeout } from '../../../src/host/responsive-clock.js';
 import { addressOf } from '../../address.js';
 
 /** How a server is talked to; absent parts: without. */
@@ -63,19 +64,24 @@ export function connectionTo(options: ConnectionOptions): Connection {
   return {
     close: drop,
     async ask(words, { timeoutMs = options.timeoutMs, signal } = {}) {
-      const startedAt = performance.now();
-      const ms = () => Math.round(performance.now() - startedAt);
+      let sentAt = responsiveNow();
+      const ms = () => Math.round(responsiveNow() - sentAt);
       let sent = false;
+      let cancelTimeout = () => {};
       try {
         const ready = await opened();
         sent = true;
-        const inTime = { timeout: timeoutMs, rejectInFlight: true, ...(signal ? { abortSignal: signal } : {}) };
+        sentAt = responsiveNow();
+        cancelTimeout = startTimeout(() => ready.destroy(), timeoutMs);
+        const inTime = { timeout: undefined, rejectInFlight: true, ...(signal ? { abortSignal: signal } : {}) };
         return { kind: 'value', value: await ready.sendCommand<unknown>(words, inTime), ms: ms() };
       } catch (error) {
         if (error instanceof ErrorReply) return { kind: 'error', text: error.message, ms: ms() };
         // A server that is frozen would keep all later questions waiting behind this one.
         drop();
         return { kind: 'silence', why: signal?.aborted ? 'canceled' : whyOf(error, timeoutMs), sent };
+      } finally {
+        cancelTimeout();
       }
     },
   };
@@ -85,19 +91,24 @@ const DEFAULT_PORT = 6379;
 
 type Client = ReturnType<typeof clientFor>;
 
+/** The library's `createClient` builds a new class for each address, which blocks the event loop for 50 ms or more. */
+const createClient = RedisClient.factory({ RESP: 2 });
+
 /** `name` and `CLIENT SETINFO` would need rights that a user who only reads has no use for. */
-function clientFor({ address, timeoutMs }: ConnectionOptions, { tls, ...credentials }: RedisAccess) {
+function clientFor(address: string, { tls, ...credentials }: RedisAccess, signal: AbortSignal) {
   const { host, port } = addressOf(address);
   return createClient({
     ...credentials,
-    RESP: 2,
+    // The factory's type omits `RESP`, but the client reads it from these options.
+    ...{ RESP: 2 },
     disableClientInfo: true,
     disableOfflineQueue: true,
     maintNotifications: 'disabled',
     socket: {
       host,
       port: Number(port || DEFAULT_PORT),
-      connectTimeout: timeoutMs,
+      connectTimeout: 0,
+      signal,
       reconnectStrategy: false,
       ...(tls ? { ...tls, tls: true } : {}),
     },
@@ -118,17 +129,16 @@ async function open(options: ConnectionOptions): Promise<Client> {
   throw refusal;
 }
 
-async function openAs(options: ConnectionOptions, access: RedisAccess): Promise<Client> {
-  const client = clientFor(options, access);
-  // Whoever asks hears of it.
-  client.on('error', () => {});
-  const deadline = setTimeout(() => client.destroy(), options.timeoutMs);
-  try {
-    await client.connect();
+function openAs({ address, timeoutMs }: ConnectionOptions, access: RedisAccess): Promise<Client> {
+  return withTimeout(timeoutMs, async (timeout) => {
+    const client = clientFor(address, access, timeout);
+    // Whoever asks hears of it.
+    client.on('error', () => {});
+    await client.connect().catch((error: unknown) => {
+      throw timeout.aborted ? timeout.reason : error;
+    });
     return client;
-  } finally {
-    clearTimeout(deadline);
-  }
+  });
 }
 
 function whyOf(error: unknown, timeoutMs: number): string {

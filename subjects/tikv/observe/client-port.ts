@@ -1,4 +1,5 @@
 import { connect } from 'node:net';
+import { startTimeout } from '../../../src/host/responsive-clock.js';
 import { addressOf } from '../../address.js';
 import type { ClientPort } from '../picture.js';
 
@@ -15,10 +16,11 @@ export function knock({ address, deadlineMs, signal }: Knock): Promise<ClientPor
   const socket = connect({ host, port: Number(port), signal });
   return new Promise((resolve) => {
     const end = (found: ClientPort) => {
+      cancelTimeout();
       socket.destroy();
       resolve(found);
     };
-    socket.setTimeout(deadlineMs, () => end({ kind: 'silent', afterMs: deadlineMs }));
+    const cancelTimeout = startTimeout(() => end({ kind: 'silent', afterMs: deadlineMs }), deadlineMs);
     socket.once('connect', () => end({ kind: 'open' }));
     socket.on('error', ({ code, message }: NodeJS.ErrnoException) =>
       end(code === 'ECONNREFUSED' ? { kind: 'refused' } : { kind: 'broken', why: message }),

@@ -1,6 +1,7 @@
 import type { Cause } from '../../../src/domain/cause.js';
 import { instant } from '../../../src/domain/ids.js';
 import { factOf, gap, mapReading, type Reading, type Seen } from '../../../src/domain/reading.js';
+import { totalStallMs } from '../../../src/host/responsive-clock.js';
 import { busyWords, isTooSlowFor, type SlowdownWatch, startSlowdownWatch } from '../../../src/host/slowdown.js';
 import type { StatusOf } from '../../processes/look.js';
 import type { Service } from '../../processes/manager.js';
@@ -23,7 +24,6 @@ import { nameStores, type StoreNames } from './pd-stores.js';
 import { placementOf } from './placement.js';
 import { EVERY_PORT_IS_OPEN, type PortMemory } from './port-memory.js';
 import { unitsForProof } from './proof-units.js';
-import { startStallWatch } from './stall-watch.js';
 import { lookAtPorts, storesOf } from './store-looks.js';
 import { createTrendWatch } from './trend-watch.js';
 
@@ -92,7 +92,6 @@ export function createTikvEyes(options: TikvEyesOptions): SubjectEyes<TikvPictur
       ? createMemberLook(reader, member, { ...gently, ports, isGiven: given.includes(member.clientUrl) })
       : (_: Tier, signal?: AbortSignal) => lookAtMember(reader, member, signal),
   );
-  const stalls = startStallWatch();
   const lookAtMembers = async (tier: Tier, signal?: AbortSignal) =>
     askPdForOthers(reader, await Promise.all(memberLooks.map((look) => look(tier, signal))), signal);
 
@@ -101,7 +100,7 @@ export function createTikvEyes(options: TikvEyesOptions): SubjectEyes<TikvPictur
   async function observe(tier: Tier, signal?: AbortSignal, proving?: Cause): Promise<TikvPicture> {
     const few = proving && units && unitsForProof(proving, { units, inventory, answering });
     const at = instant(clock());
-    const startedAt = performance.now();
+    const stalledBeforeMs = totalStallMs();
     const [witnessOf, members, told, met, hosts] = await Promise.all([
       askHosts(tier, signal, few?.processes ?? units),
       lookAtMembers(tier, signal),
@@ -128,7 +127,8 @@ export function createTikvEyes(options: TikvEyesOptions): SubjectEyes<TikvPictur
     answering = new Set(nodes.flatMap(({ name, reach }) => (factOf(reach)?.kind === 'answers' ? [name] : [])));
     const slower = slowdown.worst();
     const busy = isTooSlowFor(profile.name, slower) ? busyWords(slower) : undefined;
-    const vitals = withoutOwnStall(seen, { lostMs: stalls.lostSince(startedAt), requestMs, busy });
+    const lostMs = Math.round(totalStallMs() - stalledBeforeMs);
+    const vitals = withoutOwnStall(seen, { lostMs, requestMs, busy });
     return {
       at,
       profile: profile.name,
@@ -141,11 +141,7 @@ export function createTikvEyes(options: TikvEyesOptions): SubjectEyes<TikvPictur
   }
 
   const http = createHttpDoor({ inventory, pd, requestMs, access });
-  const close = async () => {
-    stalls.close();
-    slowdown.close();
-  };
-  return { observe, http, close };
+  return { observe, http, close: async () => slowdown.close() };
 }
 
 interface PlacementFacts {

@@ -9,6 +9,7 @@ import { urlToHttpOptions } from 'node:url';
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
 import type { HttpCall } from '../../../src/domain/query.js';
+import { responsiveNow, startTimeout } from '../../../src/host/responsive-clock.js';
 
 /** How we show who we are, and know who answers; PEM texts. Absent parts: the system's CAs, no certificate, no header. */
 export interface HttpAccess {
@@ -60,7 +61,7 @@ const unpack = promisify(gunzip);
  * look like a failure of the next request. Never throws.
  */
 export async function askHttp(ask: HttpAsk): Promise<HttpOutcome> {
-  const startedAt = performance.now();
+  const startedAt = responsiveNow();
   const wire: Wire = { connected: false, timedOut: false };
   try {
     const { status, headers, bytes } = await exchange(ask, wire);
@@ -95,7 +96,7 @@ function exchange(ask: HttpAsk, wire: Wire): Promise<Answer> {
     const options = { ...urlToHttpOptions(url), ...access?.tls, path, method, headers: headersOf(ask), agent: false };
     const request = (isSecure ? requestSecurely : requestPlainly)(options);
     const abort = () => request.destroy(new Error('it was no longer wanted'));
-    const timer = setTimeout(() => {
+    const cancelTimeout = startTimeout(() => {
       wire.timedOut = true;
       abort();
     }, deadlineMs);
@@ -103,7 +104,7 @@ function exchange(ask: HttpAsk, wire: Wire): Promise<Answer> {
     const settled =
       <T>(settle: (value: T) => void) =>
       (value: T) => {
-        clearTimeout(timer);
+        cancelTimeout();
         signal?.removeEventListener('abort', abort);
         settle(value);
       };
@@ -160,7 +161,7 @@ function failureOf(error: unknown, { connected, afterMs, timedOut }: Circumstanc
 }
 
 function since(start: number): number {
-  return Math.round(performance.now() - start);
+  return Math.round(responsiveNow() - start);
 }
 
 /**

@@ -1,4 +1,5 @@
 import type { HttpCall } from '../../../src/domain/query.js';
+import { responsiveNow } from '../../../src/host/responsive-clock.js';
 import { createCancel } from './cancel.js';
 import { askHttp, type HttpAccess, type HttpOutcome } from './http.js';
 import { openDoors, type PdDoor } from './pd-doors.js';
@@ -86,12 +87,12 @@ interface Round {
  * the time; the first good answer wins and ends the other attempts.
  */
 async function hedged({ order, question, requestMs, attempt }: Round): Promise<PdAnswer> {
-  const startedAt = performance.now();
+  const startedAt = responsiveNow();
   const losers = createCancel(question.signal);
   const running: Promise<Attempt>[] = [];
   try {
     for (const [turn, node] of order.entries()) {
-      const leftMs = requestMs - (performance.now() - startedAt);
+      const leftMs = requestMs - (responsiveNow() - startedAt);
       running.push(attempt(node, { ...question, signal: losers.signal }, leftMs));
       const isLast = turn === order.length - 1;
       const good = await firstGood(running, isLast ? null : requestMs / order.length);

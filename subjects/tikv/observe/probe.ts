@@ -1,5 +1,6 @@
 import { instant } from '../../../src/domain/ids.js';
 import { gap, known, type Reading } from '../../../src/domain/reading.js';
+import { responsiveNow } from '../../../src/host/responsive-clock.js';
 import type { Probe } from '../picture.js';
 
 /** What the probe needs of a store client. */
@@ -94,13 +95,13 @@ export function startServiceProbe(options: ServiceProbeOptions): ServiceProbe {
 
 /** A write that is acknowledged must be there for the read. */
 async function tryKey({ client, clock, storeAt }: ServiceProbeOptions, key: string): Promise<Tried> {
-  const startedAt = clock();
+  const startedAt = responsiveNow();
   // A client that throws is broken, which is no reason to end the process that watches.
-  const { failure, store } = await writeAndRead(client, key, String(startedAt)).catch((error: Error) =>
+  const { failure, store } = await writeAndRead(client, key, String(clock())).catch((error: Error) =>
     failed(error.name),
   );
-  const at = clock();
-  return { at, ms: at - startedAt, failure, store: store === null ? null : storeAt(store) };
+  const ms = Math.round(responsiveNow() - startedAt);
+  return { at: clock(), ms, failure, store: store === null ? null : storeAt(store) };
 }
 
 /** Its store is an address here. */

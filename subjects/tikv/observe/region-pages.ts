@@ -1,4 +1,5 @@
 import { gap, type Reading } from '../../../src/domain/reading.js';
+import { responsiveNow } from '../../../src/host/responsive-clock.js';
 import { atLeast } from '../picture/version.js';
 import { type PdReader, readPd } from './pd-readings.js';
 import { type PdRegions, regionsSchema } from './pd-schemas.js';
@@ -17,7 +18,7 @@ export interface PagesOptions {
 
 /** All regions in the order of their keys, page by page; `/regions` writes them without a limit. */
 export async function listRegions({ reader, version, withinMs, signal }: PagesOptions): Promise<Reading<PdRegions>> {
-  const began = performance.now();
+  const began = responsiveNow();
   const regions: PdRegions['regions'] = [];
   for (let from = ''; ; ) {
     const page = await readPd(reader, { path: pageFrom(from, version), schema: regionsSchema, signal });
@@ -29,7 +30,7 @@ export async function listRegions({ reader, version, withinMs, signal }: PagesOp
     if (end === '' || found.length < PAGE) return { ...page, value: { regions } };
     const seen = { at: page.observedAt, source: page.source };
     if (end <= from) return gap('PD repeats a page of regions', seen);
-    if (performance.now() - began > withinMs)
+    if (responsiveNow() - began > withinMs)
       return gap(`PD listed ${regions.length} regions within ${withinMs} ms, and there are more`, seen);
     from = end;
   }

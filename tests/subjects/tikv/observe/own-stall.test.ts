@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
+import { totalStallMs } from '../../../../src/host/responsive-clock.js';
 import { INVARIANTS } from '../../../../subjects/tikv/invariants.js';
 import { isSomethingDown, withoutOwnStall } from '../../../../subjects/tikv/observe/own-stall.js';
-import { startStallWatch } from '../../../../subjects/tikv/observe/stall-watch.js';
 import type { TikvPicture } from '../../../../subjects/tikv/picture.js';
 import { until } from '../../../support/until.js';
 import {
@@ -113,29 +113,14 @@ describe('a machine that is too busy', () => {
   });
 });
 
-describe('the stall watch', () => {
-  it('counts the time in which the loop stood still, while it does and afterwards', async () => {
-    const stalls = startStallWatch();
-    const then = performance.now();
-    await until('the timer has ticked', () => (performance.now() - then > 60 ? true : undefined));
+describe('the stall counter', () => {
+  it('includes a stall both before and after the next tick', async () => {
+    const beforeMs = totalStallMs();
     const blockedAt = performance.now();
     while (performance.now() - blockedAt < 300);
-    expect(stalls.lostSince(blockedAt)).toBeGreaterThan(200);
+    expect(totalStallMs() - beforeMs).toBeGreaterThan(200);
     await until('the late tick came', () => (performance.now() - blockedAt > 360 ? true : undefined));
-    expect(stalls.lostSince(blockedAt)).toBeGreaterThan(200);
-    stalls.close();
-  });
-
-  it('forgets what was lost before the time that is asked for', async () => {
-    const stalls = startStallWatch();
-    const blockedAt = performance.now();
-    while (performance.now() - blockedAt < 300);
-    const later = await until('a calm moment', () => {
-      const now = performance.now();
-      return now - blockedAt > 400 ? now : undefined;
-    });
-    expect(stalls.lostSince(blockedAt) - stalls.lostSince(later)).toBeGreaterThan(200);
-    stalls.close();
+    expect(totalStallMs() - beforeMs).toBeGreaterThan(200);
   });
 });
 

@@ -1,0 +1,66 @@
+/*
+ * When Medic's event loop is blocked or its process is starved of CPU, replies wait unread while timers expire. A latency or
+ * timeout measured with the ordinary clock would blame the server for that. Measure both with this module.
+ */
+
+const TICK_MS = 20;
+/** At most this much of the time between two ticks counts. The rest was a stall. */
+const MAX_STEP_MS = 30;
+/** The ticker stops when the clock has not been read for this long. */
+const IDLE_MS = 60_000;
+
+let ticker: NodeJS.Timeout | null = null;
+let lastTickAt = 0;
+let lastReadAt = 0;
+let stalledMs = 0;
+
+const stallSinceTickMs = (now: number): number => Math.max(0, now - lastTickAt - MAX_STEP_MS);
+
+function tick(): void {
+  const now = performance.now();
+  stalledMs += stallSinceTickMs(now);
+  lastTickAt = now;
+  if (ticker === null || now - lastReadAt < IDLE_MS) return;
+  clearInterval(ticker);
+  ticker = null;
+}
+
+/** Returns the total time for which this process has stalled. Only the difference between two calls has a meaning. */
+export function totalStallMs(): number {
+  lastReadAt = performance.now();
+  if (ticker === null) {
+    lastTickAt = lastReadAt;
+    ticker = setInterval(tick, TICK_MS).unref();
+  }
+  return stalledMs + stallSinceTickMs(lastReadAt);
+}
+
+/** Like `performance.now()`, but it does not advance while this process is stalled. */
+export const responsiveNow = (): number => performance.now() - totalStallMs();
+
+/**
+ * Like `setTimeout`, but the time for which this process is stalled does not count.
+ *
+ * @returns A function that cancels the timeout.
+ */
+export function startTimeout(onTimeout: () => void, timeoutMs: number): () => void {
+  const dueAt = responsiveNow() + timeoutMs;
+  const expire = () => {
+    const leftMs = dueAt - responsiveNow();
+    if (leftMs >= 1) timer = setTimeout(expire, leftMs);
+    else onTimeout();
+  };
+  let timer = setTimeout(expire, timeoutMs);
+  return () => clearTimeout(timer);
+}
+
+/** Runs `request` with a signal that aborts after `timeoutMs`, not counting stalls of this process. */
+export async function withTimeout<T>(timeoutMs: number, request: (timeout: AbortSignal) => Promise<T>): Promise<T> {
+  const controller = new AbortController();
+  const cancel = startTimeout(() => controller.abort(new Error(`no answer within ${timeoutMs} ms`)), timeoutMs);
+  try {
+    return await request(controller.signal);
+  } finally {
+    cancel();
+  }
+}
