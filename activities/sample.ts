@@ -23,7 +23,7 @@ export function createSample({ rooms, now }: SampleDeps): Pick<LookActivities, '
       const picture = await room.eyes.observe('placement', cancellation(), cause);
       const all = brokenIn(room.subject, picture, at).filter((one) => speaksAgainst(room, concern, one));
       const { broken, wanted } = asWanted(room, picture, all);
-      const unknown = gapsIn(room.subject, picture);
+      const unknown = gapsIn(room.subject, picture).filter(({ unavailable }) => !unavailable);
       const gone = causeGone(room, picture, cause);
       const healthy: Verdict = broken.length > 0 ? 'no' : unknown.length > 0 ? 'unknown' : 'yes';
       const clients = room.subject.clients?.(picture);

@@ -166,7 +166,7 @@ export interface Invariant<P> {
 export interface CauseClass<P> {
   readonly class: string;
   readonly title: string;
-  /** What a proof needs: seen by our own client and by the witness on the host. */
+  /** Verifies a repair with every source that Medic has access to: the service's API, its ports and its hosts. */
   isGone(picture: P, target: Target): Judged;
 }
 

@@ -1,3 +1,4 @@
+import { isNotAvailable } from './evidence.js';
 import type { Instant } from './ids.js';
 
 /**
@@ -48,3 +49,6 @@ export const factOf = <T>(reading: Reading<T>): T | null => (reading.known ? rea
 export function mapReading<A, B>(reading: Reading<A>, draw: (value: A) => B): Reading<B> {
   return reading.known ? { ...reading, value: draw(reading.value) } : reading;
 }
+
+/** Checks whether a fact is missing because Medic has no access to its source, rather than because the source failed. */
+export const isUnavailable = (reading: Reading<unknown>): boolean => !reading.known && isNotAvailable(reading.reason);

@@ -15,6 +15,8 @@ export interface Check {
   readonly unjudged?: readonly Target[];
   /** It is not known for this alone: it is late, and so is this machine, which is too busy. Absent: it is known, or for other reasons not. */
   readonly late?: true;
+  /** Everything that is unknown here needs a source that Medic has no access to. This is a coverage gap, not a failure. */
+  readonly unavailable?: true;
   /** When the facts were told that it rests on. The same time again is the same answer, and no new sample. Absent: just now. */
   readonly asOf?: Instant;
 }

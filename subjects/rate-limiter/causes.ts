@@ -1,4 +1,5 @@
 import type { Target } from '../../src/domain/ids.js';
+import { isWhole } from '../../src/domain/violation.js';
 import { statusWords } from '../processes/status.js';
 import type { CauseClass, Invariant, Judged } from '../protocol.js';
 import { CAUSES as OF_REDIS } from '../redis/causes.js';
@@ -27,6 +28,8 @@ const cacheBroken: Cause = {
   isGone(picture) {
     const full = answering(picture).filter(({ said }) => isCacheFull(said));
     if (full.length > 0) return no(`the cache of ${full.map(({ name }) => name).join(' and ')} is full`);
+    const unread = picture.nodes.filter((node) => !node.isSpare && statusOf(node) === null).map(({ name }) => name);
+    if (unread.length > 0) return unknown(`the cache of ${unread.join(' and ')} could not be checked`);
     return allOf(yes('no cache is full'), holds(picture, 'decides-quickly'));
   },
 };
@@ -67,10 +70,10 @@ const tooFewNodes: Cause = {
 
 function holds(picture: LimiterPicture, name: string): Judged {
   const { title, check } = INVARIANTS.find((one) => one.name === name) as Invariant<LimiterPicture>;
-  const { known, broken } = check(picture);
-  const [found] = broken;
+  const result = check(picture);
+  const [found] = result.broken;
   if (found) return no(found.message);
-  return known ? yes(title) : unknown(`not known whether ${title}`);
+  return isWhole(result) ? yes(title) : unknown(`not known whether ${title}`);
 }
 
 /** A process ends or freezes alike, whether it is a node or a Redis; its own picture tells whether it serves again. */
@@ -85,6 +88,7 @@ function nodeServes(picture: LimiterPicture, target: Target): Judged {
   if (!node?.witness.known) return unknown(`no host status of ${target}`);
   const words = `${target} ${statusWords(node.witness.value)}`;
   if (node.witness.value.state !== 'running') return no(words);
+  if (!node.status.known) return unknown(`${words}; ${node.status.reason}`);
   return statusOf(node) ? yes(`${words}, and it answers`) : no(`${words}, but it does not answer`);
 }
 

@@ -1,13 +1,14 @@
 import type { Target } from '../../src/domain/ids.js';
 import { opposite } from '../../src/domain/reading.js';
 import type { CauseClass, Invariant, Judged } from '../protocol.js';
-import { allOf, no, unknown, yes } from '../verdicts/judged.js';
+import { allOf, ifAvailable, no, unknown, yes } from '../verdicts/judged.js';
 import { isChanged } from './actions/restore-setting.js';
 import { processRuns } from './actions/witnessed.js';
 import { keepsKeys, persists, replicates, syncsOnce, takesWrites } from './invariants/data.js';
 import { answers, answersQuick, hasPrimary, takesClients } from './invariants/nodes.js';
 import { slotsCovered } from './invariants/slots.js';
 import { serverIn } from './picture/changes.js';
+import { nodeNamed, serverNamed, witnessOf } from './picture/look-up.js';
 import type { RedisPicture } from './picture.js';
 
 type Redis = CauseClass<RedisPicture>;
@@ -31,8 +32,9 @@ export type CauseName =
   | 'slow-commands'
   | 'slots-lost';
 
-/** The host shows its process running, and it answers our own client. */
-const serves: Redis['isGone'] = (picture, node) => allOf(processRuns(picture, node), holds(picture, node, answers));
+/** The server responds, and its host shows the process running if Medic has access to that host. */
+const serves: Redis['isGone'] = (picture, node) =>
+  allOf(...ifAvailable(witnessOf(picture, node), processRuns(picture, node)), holds(picture, node, answers));
 
 /** It shows in nothing else than that an invariant does not hold for the target. */
 const shownBy =
@@ -44,9 +46,17 @@ function holds(picture: RedisPicture, target: Target, invariant: Invariant<Redis
   const { known, broken, unjudged = [] } = invariant.check(picture);
   const found = broken.find((one) => one.target === target);
   if (found) return no(found.message);
-  return known && !unjudged.includes(target)
+  const exists = target === 'cluster' || nodeNamed(picture, target) !== null;
+  return known && exists && !unjudged.includes(target)
     ? yes(`${target}: ${invariant.title}`)
     : unknown(`${target}: not known whether ${invariant.title}`);
+}
+
+/** The last known settings are kept while a server is down, so they count only while it responds. */
+function settingRestored(picture: RedisPicture, target: Target): Judged {
+  const info = serverNamed(picture, serverIn(target))?.info;
+  if (info && !info.known) return unknown(`${target} cannot be read: ${info.reason}`);
+  return opposite(isChanged(picture, target));
 }
 
 const cause = (name: CauseName, title: string, isGone: Redis['isGone']): Redis => ({ class: name, title, isGone });
@@ -60,7 +70,7 @@ export const CAUSES: readonly Redis[] = [
   cause('cut-off', 'a server runs, but its port does not answer here', serves),
   cause('access-refused', 'a server does not take the user or the password of Medic', shownBy(answers)),
   cause('primary-lost', 'the primary is gone and no replica took over', shownBy(hasPrimary)),
-  cause('setting-changed', 'somebody changed a setting', (picture, target) => opposite(isChanged(picture, target))),
+  cause('setting-changed', 'somebody changed a setting', settingRestored),
   cause('memory-full', 'the data has outgrown its memory', shownBy(takesWrites, keepsKeys)),
   cause('clients-full', 'clients hold all connections', shownBy(takesClients)),
   cause('replicas-missing', 'too few replicas follow for a write', shownBy(takesWrites)),

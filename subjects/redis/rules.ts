@@ -33,7 +33,7 @@ export const RULES: readonly Rule[] = [
 ];
 
 /** Changes whenever a rule, a look or a confidence changes. */
-export const RULES_VERSION = 'redis-rules-4';
+export const RULES_VERSION = 'redis-rules-5';
 
 /** In the order of the invariants, whatever the order of the violations. */
 function targetOf(violations: readonly Violation[], invariants: readonly string[]): Target | null {

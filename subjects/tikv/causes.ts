@@ -1,6 +1,7 @@
 import type { Target } from '../../src/domain/ids.js';
+import { isUnavailable } from '../../src/domain/reading.js';
 import type { CauseClass, Judged } from '../protocol.js';
-import { allOf } from '../verdicts/judged.js';
+import { allOf, ifAvailable } from '../verdicts/judged.js';
 import {
   heardSinceStart,
   leaderKnowsStores,
@@ -23,6 +24,7 @@ import {
   servesFast,
   slowScoreCalm,
 } from './causes/trend-signs.js';
+import { reachOf, witnessOf } from './picture/look-up.js';
 import type { TikvPicture } from './picture.js';
 
 type Picture = TikvPicture;
@@ -89,14 +91,14 @@ const pdStale: CauseClass<Picture> = {
       pdServes(picture),
       leaderKnowsStores(picture),
       ...picture.vitals.stores.map(({ name }) => pdCallsUp(picture, name)),
-      ...picture.vitals.pd.map(({ name }) => witnessRuns(picture, name)),
+      ...picture.vitals.pd.flatMap(({ name, witness }) => ifAvailable(witness, witnessRuns(picture, name))),
     ),
 };
 
 const pdQuorumLost: CauseClass<Picture> = {
   class: 'pd-quorum-lost',
   title: 'a majority of PD is gone',
-  isGone: (picture) => allOf(pdServes(picture), majorityRuns(picture)),
+  isGone: (picture) => allOf(pdServes(picture), ...majorityRunsIfAsked(picture)),
 };
 
 const pdMemberDead: CauseClass<Picture> = {
@@ -115,7 +117,11 @@ const linkSlow: CauseClass<Picture> = {
   class: 'link-slow',
   title: 'all links of a store are slow, lossy or narrow, but not cut',
   isGone: (picture, store) =>
-    allOf(storeServes(picture, store), networkCalm(picture, store), servesFast(picture, store)),
+    allOf(
+      storeServes(picture, store),
+      networkCalm(picture, store),
+      ...ifAvailable(picture.vitals.probe, servesFast(picture, store)),
+    ),
 };
 
 const packetFilter: CauseClass<Picture> = {
@@ -171,16 +177,16 @@ const storeOffline: CauseClass<Picture> = {
 const foreignScheduler: CauseClass<Picture> = {
   class: 'foreign-scheduler',
   title: 'a scheduler that somebody added moves leaders or replicas',
-  isGone: (picture) => allOf(pdServes(picture), majorityRuns(picture), noForeignScheduler(picture)),
+  isGone: (picture) => allOf(pdServes(picture), ...majorityRunsIfAsked(picture), noForeignScheduler(picture)),
 };
 
 const schedulingStopped: CauseClass<Picture> = {
   class: 'scheduling-stopped',
   title: 'PD is told not to schedule: a paused scheduler, a limit of 0, a halt',
-  isGone: (picture) => allOf(pdServes(picture), majorityRuns(picture), schedulesFreely(picture)),
+  isGone: (picture) => allOf(pdServes(picture), ...majorityRunsIfAsked(picture), schedulesFreely(picture)),
 };
 
-/** The closed list. Each is gone only when our own client and the witness on the host both say so. */
+/** The closed list. A cause is gone only when PD, and the ports and hosts that Medic has access to, all agree. */
 export const CAUSES: readonly CauseClass<Picture>[] = [
   processDead,
   processFrozen,
@@ -210,8 +216,17 @@ export const CAUSES: readonly CauseClass<Picture>[] = [
  */
 export const UPSTREAM: readonly CauseName[] = ['process-dead', 'process-frozen', 'link-loss', 'pd-stale'];
 
+const runsAndResponds = (picture: Picture, node: Target): readonly Judged[] => [
+  ...ifAvailable(witnessOf(picture, node), witnessRuns(picture, node)),
+  ...ifAvailable(reachOf(picture, node), portAnswers(picture, node)),
+];
+
+/** PD's own quorum is enough when Medic lacks access to the host of any member. */
+const majorityRunsIfAsked = (picture: Picture): readonly Judged[] =>
+  picture.vitals.pd.some(({ witness }) => isUnavailable(witness)) ? [] : [majorityRuns(picture)];
+
 function storeServes(picture: Picture, store: Target): Judged {
-  return allOf(witnessRuns(picture, store), portAnswers(picture, store), pdCallsUp(picture, store));
+  return allOf(...runsAndResponds(picture, store), pdCallsUp(picture, store));
 }
 
 function nodeServes(picture: Picture, node: Target): Judged {
@@ -219,16 +234,20 @@ function nodeServes(picture: Picture, node: Target): Judged {
 }
 
 function storeKeepsPace(picture: Picture, store: Target): Judged {
-  return allOf(storeServes(picture, store), slowScoreCalm(picture, store), servesFast(picture, store));
+  return allOf(
+    storeServes(picture, store),
+    slowScoreCalm(picture, store),
+    ...ifAvailable(picture.vitals.probe, servesFast(picture, store)),
+  );
 }
 
 /** PD goes on calling a dead store Up for a while, so the heartbeat has to come from the process that runs now. */
 function storeServesAgain(picture: Picture, store: Target): Judged {
-  return allOf(storeServes(picture, store), heardSinceStart(picture, store));
+  return allOf(storeServes(picture, store), ...ifAvailable(witnessOf(picture, store), heardSinceStart(picture, store)));
 }
 
 function memberServes(picture: Picture, member: Target): Judged {
-  return allOf(witnessRuns(picture, member), portAnswers(picture, member), memberInQuorum(picture, member));
+  return allOf(...runsAndResponds(picture, member), memberInQuorum(picture, member));
 }
 
 const isMember = ({ vitals }: Picture, target: Target): boolean => vitals.pd.some(({ name }) => name === target);

@@ -132,7 +132,7 @@ export const RULES: readonly Rule[] = [
 ].map(fromOutside);
 
 /** Changes whenever a rule, a look or a confidence changes: it is the rules' part of every thought's hash. */
-export const RULES_VERSION = 'tikv-rules-14';
+export const RULES_VERSION = 'tikv-rules-15';
 
 function targetOf(violations: readonly Violation[], invariant: string): Target | null {
   return violations.find((violation) => violation.invariant === invariant && violation.target !== null)?.target ?? null;

@@ -1,3 +1,4 @@
+import { isUnavailable, type Reading } from '../../src/domain/reading.js';
 import type { Judged } from '../protocol.js';
 
 export const yes = (reason: string): Judged => ({ verdict: 'yes', reason });
@@ -11,3 +12,10 @@ export function allOf(...parts: readonly Judged[]): Judged {
   const reasons = parts.filter((part) => part.verdict === verdict).map(({ reason }) => reason);
   return { verdict, reason: [...new Set(reasons)].join('; ') || 'nothing was queried' };
 }
+
+/**
+ * Returns the verdicts for use in `allOf`, or none if Medic has no access to the source that they need. A source that exists but
+ * fails still counts, as unknown. Use this only beside a verdict from a source that always exists.
+ */
+export const ifAvailable = (source: Reading<unknown>, ...verdicts: readonly Judged[]): readonly Judged[] =>
+  isUnavailable(source) ? [] : verdicts;

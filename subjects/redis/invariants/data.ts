@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { Invariant } from '../../protocol.js';
-import { broken, checkEach, type Finding, HOLDS, UNKNOWN } from '../../verdicts/check.js';
+import { broken, checkEach, type Finding, HOLDS, UNKNOWN, unknownWithout } from '../../verdicts/check.js';
 import { lastInfo, limitsOf, primariesOf, serversOf } from '../picture/look-up.js';
 import { refusalOf } from '../picture/refusals.js';
 import { bytesWords } from '../picture/words.js';
@@ -17,7 +17,7 @@ export const replicates: RedisInvariant = {
 };
 
 function replicaFinding(picture: RedisPicture, { name, set, info }: Server): Finding {
-  if (!info.known) return UNKNOWN;
+  if (!info.known) return unknownWithout(info);
   const link = info.value.primary;
   if (!link) return HOLDS;
   if (!link.isUp && primariesOf(picture, set).length === 0) return UNKNOWN;
@@ -45,7 +45,7 @@ export const syncsOnce: RedisInvariant = {
         .filter((server) => lastInfo(server)?.role === 'primary')
         .map((primary) => ({ name: lostReplica(picture, primary) ?? primary.name, primary })),
       ({ primary: { name, info, lately } }) => {
-        if (!info.known || lately === null) return UNKNOWN;
+        if (!info.known || lately === null) return unknownWithout(info);
         const most = limitsOf(picture).fullSyncs * Math.max(1, info.value.replicas.length);
         if (lately.fullSyncs <= most) return HOLDS;
         return broken('high', `${name} sent everything to replicas ${lately.fullSyncs} times lately`);
@@ -66,7 +66,7 @@ export const takesWrites: RedisInvariant = {
   use: 'files',
   check: ({ servers }) =>
     checkEach('takes-writes', servers, (server) => {
-      if (!server.info.known) return UNKNOWN;
+      if (!server.info.known) return unknownWithout(server.info);
       const refusal = refusalOf(server);
       return refusal ? broken('critical', `${server.name} refuses writes: ${refusal.words}`) : HOLDS;
     }),
@@ -79,7 +79,7 @@ export const keepsKeys: RedisInvariant = {
   use: 'files',
   check: ({ servers }) =>
     checkEach('keeps-keys', servers, ({ name, info, lately, changes }) => {
-      if (!info.known || lately === null) return UNKNOWN;
+      if (!info.known || lately === null) return unknownWithout(info);
       const { policy, maxBytes } = info.value.memory;
       const isCache = policy.startsWith('allkeys') && !changes.some((change) => change.name === 'maxmemory');
       if (lately.evictedKeys === 0 || isCache) return HOLDS;
@@ -96,7 +96,7 @@ export const persists: RedisInvariant = {
   use: 'files',
   check: ({ servers }) =>
     checkEach('persists', servers, ({ name, info }) => {
-      if (!info.known) return UNKNOWN;
+      if (!info.known) return unknownWithout(info);
       const { isRdbFailing, isAofFailing } = info.value.persistence;
       if (isRdbFailing) return broken('high', `${name} could not write its last snapshot`);
       return isAofFailing ? broken('high', `${name} cannot write its log of changes`) : HOLDS;

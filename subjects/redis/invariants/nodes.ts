@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { Invariant } from '../../protocol.js';
-import { broken, checkEach, type Finding, HOLDS, LATE, UNKNOWN } from '../../verdicts/check.js';
+import { broken, checkEach, type Finding, HOLDS, LATE, UNKNOWN, unknownWithout } from '../../verdicts/check.js';
 import { failoverOf } from '../picture/failover.js';
 import { isSilent, lastInfo, limitsOf, serversOf, setsIn } from '../picture/look-up.js';
 import type { RedisPicture, Sentinel, Server } from '../picture.js';
@@ -16,7 +16,7 @@ export const answers: RedisInvariant = {
 
 function answerOf(node: Server | Sentinel): Finding {
   const { name, reach } = node;
-  if (!reach.known) return UNKNOWN;
+  if (!reach.known) return unknownWithout(reach);
   if (reach.value.kind === 'silent') return broken('high', `${name} does not answer (${reach.value.why})`);
   if (reach.value.kind === 'refuses' && !isFull(node))
     return broken('high', `${name} cannot be read: ${reach.value.why}`);
@@ -44,6 +44,8 @@ const lostPrimaryOf = (picture: RedisPicture, set: Target): Target | null =>
 function primaryFinding(picture: RedisPicture, set: Target): Finding {
   const failover = failoverOf(picture, set);
   if (failover.kind === 'none') return HOLDS;
+  const [first, ...others] = serversOf(picture, set);
+  if (first && [first, ...others].every(({ reach }) => !reach.known)) return unknownWithout(first.reach);
   // Who has never said anything may be anybody.
   const isUnsure = serversOf(picture, set).some(
     (server) => !lastInfo(server) || !(server.info.known || isSilent(server)),
@@ -60,7 +62,7 @@ export const takesClients: RedisInvariant = {
     checkEach('takes-clients', servers, (server) => {
       const { name, info, lately } = server;
       if (isFull(server)) return broken('high', `${name} takes no more clients`);
-      if (!info.known) return UNKNOWN;
+      if (!info.known) return unknownWithout(info);
       const { connected, max } = info.value.clients;
       const refused = lately?.rejectedClients ?? 0;
       if (refused > 0)
@@ -80,7 +82,7 @@ export const answersQuick: RedisInvariant = {
   use: 'files',
   check: (picture) =>
     checkEach('answers-quick', picture.servers, ({ name, reach }) => {
-      if (!reach.known || reach.value.kind !== 'answers') return UNKNOWN;
+      if (!reach.known || reach.value.kind !== 'answers') return unknownWithout(reach);
       const { ms, usualMs } = reach.value;
       if (ms - usualMs < limitsOf(picture).slowerMs) return HOLDS;
       if (picture.busy !== undefined) return LATE;

@@ -88,7 +88,8 @@ function serverOf(node: FoundNode, found: Composed): Server {
   const { name, address, info, before, lately, settings, changes } = node;
   const set = found.sets.get(name) ?? name;
   const witness = found.statusOf(name);
-  return { name, address, set, reach: reachOf(node, found), info, before, lately, settings, changes, witness };
+  const reach = reachOf(node, found);
+  return { name, address, set, reach, info: reach.known ? info : reach, before, lately, settings, changes, witness };
 }
 
 function sentinelOf(node: FoundNode, found: Composed): Sentinel {

@@ -4,7 +4,7 @@ import { counted } from '../../../src/domain/story.js';
 import { statusWords } from '../../processes/status.js';
 import { ageWords } from '../../verdicts/age.js';
 import type { RedisPicture, Sentinel, Server } from '../picture.js';
-import { doesAnswer, lastInfo, primariesOf, serversOf, setsIn, watchedAs } from './look-up.js';
+import { doesAnswer, isSilent, lastInfo, primariesOf, serversOf, setsIn, watchedAs } from './look-up.js';
 import { refusalOf } from './refusals.js';
 import { bytesWords } from './words.js';
 
@@ -31,12 +31,16 @@ export function summaryOf(picture: RedisPicture): readonly string[] {
 
 /** `2 of 3 servers answer, 3 of 3 Sentinels; redis 7.4.7` */
 function headline({ servers, sentinels }: RedisPicture): string {
+  const unchecked = (nodes: readonly (Server | Sentinel)[]) => {
+    const count = nodes.filter(({ reach }) => !reach.known).length;
+    return count > 0 ? ` (${count} not checked)` : '';
+  };
   const of = (nodes: readonly (Server | Sentinel)[]) => `${nodes.filter(doesAnswer).length} of ${nodes.length}`;
   const versions = servers
     .flatMap((server) => lastInfo(server) ?? [])
     .map((info) => `${info.software} ${info.version}`);
-  const others = sentinels.length > 0 ? `, ${of(sentinels)} Sentinels` : '';
-  return `${of(servers)} servers answer${others}; ${[...new Set(versions)].join(', ') || 'of unknown version'}`;
+  const others = sentinels.length > 0 ? `, ${of(sentinels)} Sentinels${unchecked(sentinels)}` : '';
+  return `${of(servers)} servers answer${unchecked(servers)}${others}; ${[...new Set(versions)].join(', ') || 'of unknown version'}`;
 }
 
 function silentWords({ name, reach, witness }: Server | Sentinel): string {
@@ -58,8 +62,10 @@ function setWords(picture: RedisPicture, set: Target): string {
   const primaries = primariesOf(picture, set).map((server) => `${server.name} takes writes (${holdsWords(server)})`);
   const replicas = serversOf(picture, set).filter(({ info }) => info.known && info.value.role === 'replica');
   const [watched] = watchedAs(picture, set);
+  const isAnyUnread = serversOf(picture, set).some((server) => !server.info.known && !isSilent(server));
+  const noPrimary = isAnyUnread ? `the primary of ${set} is unknown` : `nobody of ${set} takes writes`;
   return [
-    ...(primaries.length > 0 ? primaries : [`nobody of ${set} takes writes`]),
+    ...(primaries.length > 0 ? primaries : [noPrimary]),
     ...replicas.map(replicaWords),
     ...(watched ? [`Sentinel calls it ${watched.name} (${watched.flags.join(', ')})`] : []),
   ].join(', ');

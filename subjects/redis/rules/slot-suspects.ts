@@ -2,7 +2,7 @@ import type { Target } from '../../../src/domain/ids.js';
 import type { Suspect } from '../../protocol.js';
 import { open, refuted, supported } from '../../verdicts/assessment.js';
 import { redisCall } from '../commands.js';
-import { doesAnswer } from '../picture/look-up.js';
+import { doesAnswer, isSilent } from '../picture/look-up.js';
 import type { RedisPicture } from '../picture.js';
 import { citationOf } from './answers.js';
 import { nodeSuspects } from './node-suspects.js';
@@ -21,7 +21,8 @@ export function slotSuspects(target: Target, picture: RedisPicture): readonly Su
       if (!cluster?.known) return open(0.2, 'no node tells of the cluster');
       const { uncoveredSlots } = cluster.value;
       if (uncoveredSlots === 0) return refuted('each slot has an owner', { against: grounds });
-      if (!servers.every(doesAnswer)) return refuted('their server is gone', { against: grounds });
+      if (servers.some(isSilent)) return refuted('their server is gone', { against: grounds });
+      if (!servers.every(doesAnswer)) return open(0.4, 'not every server could be checked', { for: grounds });
       return supported(0.85, `nobody was given ${uncoveredSlots} slots`, { for: grounds });
     },
   };

@@ -5,7 +5,7 @@ import { ageWords } from '../../verdicts/age.js';
 import { no, unknown, yes } from '../../verdicts/judged.js';
 import { doesAnswer, pdNamed, reachOf, storeNamed, timesOf, witnessOf } from '../picture/look-up.js';
 import { isFreshlyUp, pdOpinionOf, youthOfLeader } from '../picture/pd-opinion.js';
-import { membersInQuorum, memberWords, pdMajority } from '../picture/pd-quorum.js';
+import { isUnchecked, membersInQuorum, memberWords, pdMajority } from '../picture/pd-quorum.js';
 import { reachWords } from '../picture/words.js';
 import type { TikvPicture } from '../picture.js';
 
@@ -49,9 +49,12 @@ export function heardSinceStart(picture: TikvPicture, name: Target): Judged {
 /** A majority of PD sees a quorum and its leader can be read. */
 export function pdServes(picture: TikvPicture): Judged {
   const { leadership } = picture.vitals;
-  if (!leadership.known) return no(`PD cannot be read: ${leadership.reason}`);
   const { voters, need } = pdMajority(picture);
   const count = membersInQuorum(picture).length;
+  const unchecked = picture.vitals.pd.filter(isUnchecked).length;
+  if (count < need && count + unchecked >= need)
+    return unknown(`${unchecked} of ${voters.length} PD members could not be checked`);
+  if (!leadership.known) return no(`PD cannot be read: ${leadership.reason}`);
   const words = `${count} of ${voters.length} PD members see a quorum, led by ${leadership.value.leader ?? 'nobody'}`;
   return count >= need && leadership.value.leader !== null ? yes(words) : no(words);
 }
@@ -63,7 +66,10 @@ export function majorityRuns(picture: TikvPicture): Judged {
   const count = verdicts.filter((verdict) => verdict === 'yes').length;
   const words = `the host shows ${count} of ${voters.length} PD processes running`;
   if (count >= need) return yes(words);
-  return verdicts.includes('unknown') ? unknown(words) : no(words);
+  const unchecked = verdicts.filter((verdict) => verdict === 'unknown').length;
+  if (count + unchecked >= need)
+    return unknown(`the hosts of ${unchecked} of ${voters.length} PD members could not be checked`);
+  return no(`the host shows ${voters.length - count - unchecked} of ${voters.length} PD processes not running`);
 }
 
 /** This PD member answers and its etcd sees the quorum. */
@@ -71,6 +77,7 @@ export function memberInQuorum(picture: TikvPicture, name: Target): Judged {
   const member = pdNamed(picture, name);
   if (!member) return unknown(`${name} is not in the cluster state`);
   const words = memberWords(member);
+  if (isUnchecked(member)) return unknown(words);
   return member.quorum.known && member.quorum.value.healthy ? yes(words) : no(words);
 }
 

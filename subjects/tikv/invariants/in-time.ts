@@ -1,11 +1,12 @@
 import type { Gap } from '../../../src/domain/reading.js';
 import { isWhole } from '../../../src/domain/violation.js';
 import type { Invariant } from '../../protocol.js';
-import { type Finding, LATE, UNKNOWN } from '../../verdicts/check.js';
+import { type Finding, LATE, unknownWithout } from '../../verdicts/check.js';
 import type { TikvPicture } from '../picture.js';
 
 /** What was not told, or is not believed because this machine is too busy. */
-export const findingOfGap = ({ reason }: Gap, { late }: TikvPicture): Finding => (reason === late ? LATE : UNKNOWN);
+export const findingOfGap = (gap: Gap, { late }: TikvPicture): Finding =>
+  gap.reason === late ? LATE : unknownWithout(gap);
 
 /**
  * An invariant that heartbeats, elections and deadlines speak for. That it is broken counts for nothing while the cluster is late

@@ -1,5 +1,6 @@
+import type { Reading } from '../../../src/domain/reading.js';
 import type { Invariant } from '../../protocol.js';
-import { asOld, broken, checkOf, type Finding, HOLDS, UNKNOWN } from '../../verdicts/check.js';
+import { asOld, broken, checkOf, type Finding, HOLDS, UNKNOWN, unknownWithout } from '../../verdicts/check.js';
 import { IMPORT_WORDS, isImportLike } from '../picture/maintenance.js';
 import { brakesIn, brakeWords, forgottenSchedulers } from '../picture/orders.js';
 import type { TikvPicture } from '../picture.js';
@@ -19,12 +20,14 @@ export const ordersAsShipped: Invariant<TikvPicture> = {
     const brakes = brakesIn(picture);
     const words = [...(foreign ?? []).map((name) => `${name} was added`), ...(brakes ?? []).map(brakeWords)];
     if (isImportLike(picture)) words.push(IMPORT_WORDS);
-    const finding = findingOf(words, foreign !== null && brakes !== null);
+    const finding = findingOf(words, foreign !== null && brakes !== null, [schedulers, limits, paused]);
     return asOld(checkOf('orders-as-shipped', 'cluster', finding), schedulers, paused, limits);
   },
 };
 
-function findingOf(words: readonly string[], isKnown: boolean): Finding {
+function findingOf(words: readonly string[], isKnown: boolean, facts: readonly Reading<unknown>[]): Finding {
   if (words.length > 0) return broken('medium', `PD is told otherwise: ${words.join(', ')}`);
-  return isKnown ? HOLDS : UNKNOWN;
+  if (isKnown) return HOLDS;
+  const missing = facts.find(({ known }) => !known);
+  return missing ? unknownWithout(missing) : UNKNOWN;
 }

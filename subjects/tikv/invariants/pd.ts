@@ -1,7 +1,8 @@
+import { isUnavailable } from '../../../src/domain/reading.js';
 import type { Invariant } from '../../protocol.js';
 import { broken, checkEach, checkOf, type Finding, HOLDS, UNKNOWN } from '../../verdicts/check.js';
-import { ageIn, doesAnswer, isClosedToUs, timesOf } from '../picture/look-up.js';
-import { membersInQuorum, memberWords, pdMajority } from '../picture/pd-quorum.js';
+import { ageIn, doesAnswer, timesOf } from '../picture/look-up.js';
+import { isUnchecked, membersInQuorum, memberWords, pdMajority } from '../picture/pd-quorum.js';
 import { reachWords } from '../picture/words.js';
 import type { PdMember, TikvPicture } from '../picture.js';
 import { findingOfGap } from './in-time.js';
@@ -41,7 +42,7 @@ function isGroupDown(picture: TikvPicture): boolean {
 }
 
 function memberFinding({ name, reach, quorum }: PdMember, picture: TikvPicture): Finding {
-  if (isClosedToUs(reach) && quorum.known)
+  if (isUnavailable(reach) && quorum.known)
     return quorum.value.healthy ? HOLDS : broken('high', `${name} is ${quorum.value.reason}`);
   if (!reach.known) return findingOfGap(reach, picture);
   if (doesAnswer(reach.value)) return HOLDS;
@@ -54,8 +55,8 @@ function quorumFinding(picture: TikvPicture): Finding {
   const inQuorum = membersInQuorum(picture).length;
   if (inQuorum >= need && leadership.known) return HOLDS;
   // A member that we may have failed to ask says nothing against the quorum, and nothing for it.
-  const unasked = pd.filter(({ quorum, reach }) => !quorum.known && !reach.known);
-  const isBlind = unasked.every(({ reach }) => isClosedToUs(reach)) && !leadership.known;
+  const unasked = pd.filter(isUnchecked);
+  const isBlind = unasked.every(({ reach }) => isUnavailable(reach)) && !leadership.known;
   if (unasked.length > 0 && inQuorum + unasked.length >= need)
     return isBlind
       ? broken('critical', `PD cannot be read: nothing is known of this cluster (${leadership.reason})`)

@@ -1,7 +1,7 @@
 import { factOf, type Reading } from '../../../src/domain/reading.js';
 import type { Check, Severity } from '../../../src/domain/violation.js';
 import type { Invariant } from '../../protocol.js';
-import { asOld, broken, checkOf, type Finding, HOLDS, UNKNOWN } from '../../verdicts/check.js';
+import { asOld, broken, checkOf, type Finding, HOLDS, UNKNOWN, unknownWithout } from '../../verdicts/check.js';
 import { ageIn, pdNamed, timesOf } from '../picture/look-up.js';
 import { isLost, youthOfLeader } from '../picture/pd-opinion.js';
 import { regionsHave } from '../picture/words.js';
@@ -56,7 +56,7 @@ const PEER_WORDS = { pendingPeer: 'a pending peer', downPeer: 'a down peer', mis
 
 function peerFinding(picture: TikvPicture, kind: keyof typeof PEER_WORDS, severity: Severity): Finding {
   const count: Reading<number> = picture.vitals.regions[kind];
-  if (!count.known) return UNKNOWN;
+  if (!count.known) return unknownWithout(count);
   if (count.value > 0) return broken(severity, `${regionsHave(count.value)} ${PEER_WORDS[kind]}`);
   return youthOfLeader(picture, timesOf(picture).regionHeartbeatMs) === null ? HOLDS : UNKNOWN;
 }

@@ -1,7 +1,7 @@
 import type { Severity } from '../../../src/domain/violation.js';
 import type { Invariant } from '../../protocol.js';
 import { ageWords } from '../../verdicts/age.js';
-import { broken, checkEach, type Finding, HOLDS, UNKNOWN } from '../../verdicts/check.js';
+import { broken, checkEach, type Finding, HOLDS, UNKNOWN, unknownWithout } from '../../verdicts/check.js';
 import { isTiFlashStore, TIFLASH_LOSS } from '../picture/engine.js';
 import { doesAnswer } from '../picture/look-up.js';
 import { storeInHand } from '../picture/maintenance.js';
@@ -36,7 +36,7 @@ export const storeServes: Invariant<TikvPicture> = {
   check: (picture) =>
     checkEach('store-serves', picture.vitals.stores, (store): Finding => {
       const { name, clientPort, reach } = store;
-      if (!clientPort.known) return UNKNOWN;
+      if (!clientPort.known) return unknownWithout(clientPort);
       // One that does not answer at all is told of by `store-reachable`.
       if (clientPort.value.kind === 'open' || (reach.known && !doesAnswer(reach.value))) return HOLDS;
       if (storeInHand(picture) === name) return HOLDS;

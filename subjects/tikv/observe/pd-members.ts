@@ -1,9 +1,9 @@
 import { instant } from '../../../src/domain/ids.js';
-import { factOf, gap, known, mapReading, type Reading, type Seen } from '../../../src/domain/reading.js';
+import { factOf, gap, isUnavailable, known, mapReading, type Reading, type Seen } from '../../../src/domain/reading.js';
 import type { StatusOf } from '../../processes/look.js';
 import type { Tier } from '../../protocol.js';
 import type { TikvInventory } from '../inventory.js';
-import { doesAnswer, isClosedToUs } from '../picture/look-up.js';
+import { doesAnswer } from '../picture/look-up.js';
 import type { EtcdHealth, PdMember, Reach } from '../picture.js';
 import type { HttpOutcome } from './http.js';
 import { describe } from './pd-client.js';
@@ -89,10 +89,10 @@ export async function askPdForOthers<T extends Pick<PdMember, 'name' | 'reach' |
   members: readonly T[],
   signal?: AbortSignal,
 ): Promise<readonly T[]> {
-  if (!members.some(({ reach }) => isClosedToUs(reach))) return members;
+  if (!members.some(({ reach }) => isUnavailable(reach))) return members;
   const told = await readPd(reader, { path: '/pd/api/v1/health', schema: membersHealthSchema, signal });
   return members.map((member) => {
-    if (!isClosedToUs(member.reach)) return member;
+    if (!isUnavailable(member.reach)) return member;
     const healthy = factOf(told)?.find(({ name }) => name === member.name)?.health;
     if (!told.known || healthy === undefined) return member;
     const quorum = mapReading(told, () => ({ healthy, reason: healthy ? '' : 'unhealthy, as PD says' }));

@@ -1,3 +1,4 @@
+import { NOT_AVAILABLE } from '../../../src/domain/evidence.js';
 import { instant } from '../../../src/domain/ids.js';
 import { factOf, type Gap, gap, known, mapReading, type Reading } from '../../../src/domain/reading.js';
 import type { Tier } from '../../protocol.js';
@@ -99,25 +100,29 @@ function amissIn(told: Reading<Amiss>): AmissRegions {
 }
 
 const MOST_TRIES = 3;
+/** How a proxy responds when it does not expose `/metrics`. */
+const BLOCKED = [401, 403, 404];
 
 /** Each member has metrics of its own, and only those of the leader count regions. */
 function createLeaderMetrics({ pd, clock }: PdReader, doors: readonly string[]) {
   let toldBy: string | null = null;
   return async (leader: string | null, signal?: AbortSignal): Promise<Reading<Amiss>> => {
     const order = [...new Set([toldBy, leader, ...doors].filter((node) => node !== null))].slice(0, MOST_TRIES);
+    let refusals = 0;
     for (const node of order) {
       const outcome = await pd.askMember(node, { method: 'GET', path: '/metrics', signal });
       const counts = outcome.kind === 'answered' && outcome.status === 200 ? countsIn(outcome.body) : null;
+      if (outcome.kind === 'answered' && BLOCKED.includes(outcome.status)) refusals += 1;
       if (counts === null) continue;
       toldBy = node;
       return known(counts, { at: instant(clock()), source: `${node} GET /metrics` });
     }
-    return unread(clock);
+    return unread(clock, toldBy === null && refusals > 0 ? NOT_AVAILABLE : '');
   };
 }
 
-const unread = (clock: () => number): Gap =>
-  gap("the metrics of PD's leader cannot be read", { at: instant(clock()), source: 'pd GET /metrics' });
+const unread = (clock: () => number, prefix: string): Gap =>
+  gap(`${prefix}the metrics of PD's leader cannot be read`, { at: instant(clock()), source: 'pd GET /metrics' });
 
 /** `null`: no leader wrote this. A follower has the same families of regions, all at 0, and none of stores. */
 function countsIn(text: string): Amiss | null {

@@ -1,6 +1,6 @@
 import type { Reading } from '../../../src/domain/reading.js';
+import { isUnavailable } from '../../../src/domain/reading.js';
 import type { Scheduling, TikvPicture } from '../picture.js';
-import { isClosedToUs } from './look-up.js';
 import { storeInHand } from './maintenance.js';
 
 /** Schedulers that a person adds for a purpose and takes away again; PD has none of them by itself. */
@@ -64,7 +64,7 @@ export function brakesIn(picture: TikvPicture): readonly Brake[] | null {
     ...weightless(picture),
   ];
   // What a version of PD does not have cannot be set there.
-  const isTold = (reading: Reading<unknown>) => reading.known || isClosedToUs(reading);
+  const isTold = (reading: Reading<unknown>) => reading.known || isUnavailable(reading);
   return brakes.length === 0 && !(isTold(paused) && isTold(limits)) ? null : brakes;
 }
 

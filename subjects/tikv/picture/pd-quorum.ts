@@ -17,3 +17,6 @@ export function memberWords({ name, reach, quorum }: PdMember): string {
   if (quorum.known) return quorum.value.healthy ? `${name} in quorum` : `${name} ${quorum.value.reason || 'unhealthy'}`;
   return `${name} ${reach.known && reach.value.kind !== 'answers' ? reachWords(reach.value) : quorum.reason}`;
 }
+
+/** Checks whether nothing is known about a member. One that refused a connection or timed out was checked. */
+export const isUnchecked = ({ reach, quorum }: PdMember): boolean => !reach.known && !quorum.known;

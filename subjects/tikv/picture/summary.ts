@@ -1,13 +1,13 @@
-import { factOf, type Reading } from '../../../src/domain/reading.js';
+import { factOf, isUnavailable, type Reading } from '../../../src/domain/reading.js';
 import { statusWords } from '../../processes/status.js';
 import { ageWords } from '../../verdicts/age.js';
 import type { ScoreRise, Store, TikvPicture } from '../picture.js';
 import { clientsLine } from './clients.js';
-import { doesAnswer, isClosedToUs } from './look-up.js';
+import { doesAnswer } from './look-up.js';
 import { mixedVersions } from './maintenance.js';
 import { brakesIn, brakeWords, foreignSchedulers } from './orders.js';
 import { pdOpinionOf } from './pd-opinion.js';
-import { membersInQuorum, memberWords, pdMajority } from './pd-quorum.js';
+import { isUnchecked, membersInQuorum, memberWords, pdMajority } from './pd-quorum.js';
 import { isDrained } from './trends.js';
 import { reachWords, regionsHave } from './words.js';
 
@@ -52,6 +52,8 @@ function pdWord(picture: TikvPicture): string {
   const { leadership } = picture.vitals;
   const { voters, need } = pdMajority(picture);
   const count = membersInQuorum(picture).length;
+  const unchecked = picture.vitals.pd.filter(isUnchecked).length;
+  if (leadership.known && unchecked > 0) return `PD ${count} of ${voters.length} (${unchecked} not checked)`;
   if (count < need || !leadership.known) return 'PD unreadable';
   return count === voters.length ? 'PD ok' : `PD ${count} of ${voters.length}`;
 }
@@ -61,8 +63,8 @@ const isInOrder = (picture: TikvPicture, store: Store): boolean =>
 
 /** As far as we may look. */
 function runsAndAnswers(store: Store): boolean {
-  const runs = isClosedToUs(store.witness) || (store.witness.known && store.witness.value.state === 'running');
-  return runs && (isClosedToUs(store.reach) || (store.reach.known && doesAnswer(store.reach.value)));
+  const runs = isUnavailable(store.witness) || (store.witness.known && store.witness.value.state === 'running');
+  return runs && (isUnavailable(store.reach) || (store.reach.known && doesAnswer(store.reach.value)));
 }
 
 /** It runs and answers, and PD tells nothing of any store: one line says so of all. */
@@ -116,8 +118,10 @@ const ALIKE = 3;
 function leadersLine(picture: TikvPicture): string {
   const { stores, leadership } = picture.vitals;
   if (!leadership.known && stores.every(({ pd }) => !pd.known)) {
-    const answering = stores.filter(runsAndAnswers).length;
-    return `leaders: unknown; ${answering} of ${stores.length} stores run and answer by themselves`;
+    const answering = stores.filter((store) => store.reach.known && runsAndAnswers(store)).length;
+    const unchecked = stores.filter(({ reach }) => !reach.known).length;
+    const rest = unchecked > 0 ? `, ${unchecked} not checked` : '';
+    return `leaders: unknown; ${answering} of ${stores.length} stores run and answer by themselves${rest}`;
   }
   const counts = picture.vitals.stores.map((store) => {
     const opinion = pdOpinionOf(picture, store);
@@ -144,8 +148,8 @@ function probeLine(picture: TikvPicture): string {
 
 /** What cannot be looked at, whatever happens: a reasoner must not wait for it. */
 function closedLine({ vitals: { stores } }: TikvPicture): readonly string[] {
-  const closed = stores.filter(({ reach }) => isClosedToUs(reach)).length;
-  const hidden = stores.filter(({ witness }) => isClosedToUs(witness)).map(({ name }) => name);
+  const closed = stores.filter(({ reach }) => isUnavailable(reach)).length;
+  const hidden = stores.filter(({ witness }) => isUnavailable(witness)).map(({ name }) => name);
   const some = hidden.length < stores.length ? ` of ${hidden.slice(0, 2 * MOST_STORES).join(', ')}` : '';
   const words = [
     ...(hidden.length > 0 ? [`hosts: not available, nobody can be asked about processes${some}`] : []),

@@ -7,7 +7,7 @@ import { freeRatioOf } from '../picture/free-space.js';
 import { doesAnswer, storeNamed, timesOf } from '../picture/look-up.js';
 import { type PdOpinion, pdOpinionOf } from '../picture/pd-opinion.js';
 import { deletion, isHeard, isLeftBehind } from '../picture/removal.js';
-import { isDrained, shutMs } from '../picture/trends.js';
+import { isDrained, leaderLossOf, shutMs } from '../picture/trends.js';
 import { hostWithFullVolume, straysOf } from '../picture/volumes.js';
 import { clientPortWords, reachWords } from '../picture/words.js';
 import type { TikvPicture } from '../picture.js';
@@ -53,6 +53,7 @@ function assessPaused(facts: TikvFacts, store: Target): Assessment {
     return supported(door.value.kind === 'refused' ? 0.9 : 0.7, words, { for: against });
   }
   const words = `its client port was not tried (${door.reason})`;
+  if (!leaderLossOf(facts.picture, store)?.known) return open(0.2, `${words}, and its leader count is unknown`);
   if (!isDrained(facts.picture, store))
     return refuted(`${words}, and it lost no leaders while PD hears of it`, { against });
   return undecided(`${words}, and it lost its leaders while it runs`, `a connection to the client port of ${store}`);

@@ -1,4 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
+import { isUnavailable } from '../../../src/domain/reading.js';
 import { crashWords } from '../../processes/relapse.js';
 import { type ProcessStatus, statusWords } from '../../processes/status.js';
 import type { Told } from '../../processes/told.js';
@@ -7,7 +8,7 @@ import { ageWords } from '../../verdicts/age.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
 import { isFailing } from '../picture/clients.js';
-import { doesAnswer, isClosedToUs, storeNamed, timesOf } from '../picture/look-up.js';
+import { doesAnswer, storeNamed, timesOf } from '../picture/look-up.js';
 import { isFreshlyUp, type PdOpinion, pdOpinionOf } from '../picture/pd-opinion.js';
 import { isHeard, isLeftBehind } from '../picture/removal.js';
 import { deafMs, leaderLossOf, networkTroubleOf } from '../picture/trends.js';
@@ -53,7 +54,7 @@ export function storeSuspects(store: Target, picture: TikvPicture): readonly Tik
 function isGoneForGood(picture: TikvPicture, store: Store): boolean {
   const opinion = pdOpinionOf(picture, store);
   const isRemoved = opinion.kind === 'listed' && opinion.store.state === 'Offline' && !isHeard(picture, opinion);
-  return isClosedToUs(store.witness) && (isRemoved || isLeftBehind(picture, store));
+  return isUnavailable(store.witness) && (isRemoved || isLeftBehind(picture, store));
 }
 
 function processDead(store: Target, picture: TikvPicture): TikvSuspect {

@@ -46,11 +46,15 @@ function countIn(picture: TikvPicture): Count {
   };
 }
 
+const knowsAllStores = (picture: TikvPicture): boolean =>
+  picture.vitals.stores.every((store) => pdOpinionOf(picture, store).kind !== 'unknown');
+
 const groundsOf = (facts: TikvFacts) => [facts.pictureId, citationOf(facts, askPdForStores())];
 
 function assessDeafPd(facts: TikvFacts): Assessment {
   const { silent, answering, leaders } = countIn(facts.picture);
   const ids = groundsOf(facts);
+  if (silent === 0 && !knowsAllStores(facts.picture)) return open(0.2, 'the state of the stores in PD is unknown');
   if (silent === 0) return refuted('PD hears of its stores', { against: ids });
   if (answering < silent)
     return answering === 0
@@ -64,8 +68,9 @@ function assessDeafPd(facts: TikvFacts): Assessment {
 function assessShared(facts: TikvFacts): Assessment {
   const { silent, answering } = countIn(facts.picture);
   if (answering > 0) return refuted(`${answering} of the stores answer our client`, { against: groundsOf(facts) });
+  const heard = knowsAllStores(facts.picture) ? ', and PD hears of them' : '';
   return undecided(
-    silent > 0 ? `${silent} stores are silent at once` : 'the stores do not answer our client, and PD hears of them',
+    silent > 0 ? `${silent} stores are silent at once` : `the stores do not answer our client${heard}`,
     'the network and the power that the stores share',
     { for: groundsOf(facts) },
   );

@@ -1,0 +1,137 @@
+import { describe, expect, it } from '@jest/globals';
+import { MockActivityEnvironment } from '@temporalio/testing';
+import type { Room } from '../../activities/room.js';
+import { createSample } from '../../activities/sample.js';
+import { NOT_AVAILABLE } from '../../src/domain/evidence.js';
+import { ticketId } from '../../src/domain/ids.js';
+import { gap } from '../../src/domain/reading.js';
+import type { Subject } from '../../subjects/protocol.js';
+import { RATE_LIMITER } from '../../subjects/rate-limiter/subject.js';
+import { REDIS } from '../../subjects/redis/subject.js';
+import { fleetTikv } from '../../subjects/tikv/fleet.js';
+import type { TikvPicture } from '../../subjects/tikv/picture.js';
+import * as limiter from './rate-limiter/pictures.js';
+import * as redis from './redis/pictures.js';
+import { AT, healthy, nothing, REFUSED, withPd, withStore } from './tikv/pictures.js';
+
+const TIKV = fleetTikv({ name: 'east', units: () => [], hosts: [] });
+const unavailable = gap(`${NOT_AVAILABLE}Medic has no access`, { at: AT, source: 'test' });
+
+function verify<P>(subject: Subject<P>, picture: P, cause: string, target: string) {
+  return subject.causes.find((one) => one.class === cause)!.isGone(picture, target);
+}
+
+/** A healthy cluster as Medic sees it without host access and without a probe. */
+function withoutHosts(): TikvPicture {
+  const { pd, stores } = healthy().vitals;
+  const picture = healthy({
+    pd: pd.map((member) => ({ ...member, witness: unavailable })),
+    stores: stores.map((store) => ({ ...store, witness: unavailable })),
+    probe: unavailable,
+  });
+  return { ...picture, units: [] };
+}
+
+function proofSample(picture: TikvPicture, cause: string, target: string) {
+  const room = { subject: TIKV, eyes: { observe: async () => picture } } as unknown as Room;
+  const { sample } = createSample({ rooms: new Map([['east', room]]), now: Date.now });
+  return new MockActivityEnvironment().run(() =>
+    sample({ ticket: ticketId('east', 1), cause: { class: cause, target }, since: AT }),
+  );
+}
+
+describe('verifying a TiKV repair without host access', () => {
+  const onHost = ['packet-filter', 'slow-queue', 'link-flapping'];
+  const others = TIKV.causes.map((cause) => cause.class).filter((cause) => !onHost.includes(cause));
+
+  it.each(others)('uses PD and the ports for %s', (cause) => {
+    const { verdict, reason } = verify(TIKV, withoutHosts(), cause, cause === 'pd-member-dead' ? 'pd-1' : 'tikv-2');
+    expect(verdict).toBe('yes');
+    expect(reason).not.toContain('the host shows');
+  });
+
+  it('succeeds when only PD is reachable', async () => {
+    const { stores } = withoutHosts().vitals;
+    const picture = stores.reduce(
+      (all, { name }) => withStore(all, name, { reach: unavailable, clientPort: unavailable }),
+      withoutHosts(),
+    );
+    expect(await proofSample(picture, 'scheduling-stopped', 'cluster')).toMatchObject({
+      healthy: 'yes',
+      causeGone: 'yes',
+    });
+  });
+
+  it('fails while a source that exists shows the fault', () => {
+    const picture = withStore(withoutHosts(), 'tikv-2', { reach: REFUSED });
+    expect(verify(TIKV, picture, 'process-dead', 'tikv-2').verdict).toBe('no');
+  });
+
+  it('is unknown when a source that exists does not respond', async () => {
+    const picture = withStore(withoutHosts(), 'tikv-2', { reach: nothing });
+    expect(await proofSample(picture, 'process-dead', 'tikv-2')).toMatchObject({
+      healthy: 'unknown',
+      causeGone: 'unknown',
+    });
+  });
+
+  it('is unknown when the only source for the cause does not exist', () => {
+    const picture = withStore(withoutHosts(), 'tikv-2', { clientPort: unavailable });
+    expect(verify(TIKV, picture, 'grpc-paused', 'tikv-2').verdict).toBe('unknown');
+    for (const cause of onHost) expect(verify(TIKV, withoutHosts(), cause, 'tikv-2').verdict).toBe('unknown');
+  });
+});
+
+describe('a fact that could not be read', () => {
+  const unreadPd = (changes: object) =>
+    ['pd-0', 'pd-1', 'pd-2'].reduce((picture, name) => withPd(picture, name, changes), healthy());
+
+  it('is not counted as a PD process that is down', () => {
+    const { verdict, reason } = verify(TIKV, unreadPd({ witness: nothing }), 'pd-quorum-lost', 'pd');
+    expect(verdict).toBe('unknown');
+    expect(reason).not.toContain('0 of 3');
+  });
+
+  it('is not counted as a PD member outside the quorum', () => {
+    const picture = unreadPd({ reach: nothing, quorum: nothing });
+    expect(verify(TIKV, picture, 'pd-member-dead', 'pd-1').verdict).toBe('unknown');
+    expect(verify(TIKV, picture, 'pd-quorum-lost', 'pd').verdict).toBe('unknown');
+  });
+
+  it('is not summarised as a running TiKV store', () => {
+    const { stores } = withoutHosts().vitals;
+    const unread = stores.map((store) => ({ ...store, pd: nothing, reach: unavailable }));
+    expect(TIKV.summary(healthy({ leadership: nothing, stores: unread })).join('\n')).toContain('4 not checked');
+  });
+
+  it('is not summarised as a Redis without a primary', () => {
+    const unread = redis.server('redis-0', { reach: unavailable, info: unavailable, before: null });
+    const lines = REDIS.summary(redis.picture([unread, redis.server('redis-1')])).join('\n');
+    expect(lines).toContain('1 of 2 servers answer (1 not checked)');
+    expect(lines).not.toContain('nobody of');
+  });
+
+  it('is not counted as a rate limiter node that is down, or as a healthy cache', () => {
+    const picture = limiter.picture({ nodes: [{ ...limiter.node('limiter-0'), status: nothing }] });
+    expect(verify(RATE_LIMITER, picture, 'process-dead', 'limiter-0').verdict).toBe('unknown');
+    expect(verify(RATE_LIMITER, picture, 'cache-broken', 'cluster').verdict).toBe('unknown');
+  });
+});
+
+describe('verifying a Redis repair', () => {
+  it('uses the port when there is no host access', () => {
+    const picture = redis.picture([redis.server('redis-0', { witness: unavailable })]);
+    expect(verify(REDIS, picture, 'process-dead', 'redis-0').verdict).toBe('yes');
+  });
+
+  it('is unknown for a server that is not in the cluster state', () => {
+    const picture = redis.picture([redis.server('redis-0')]);
+    for (const { class: cause } of REDIS.causes.filter((one) => one.class !== 'slots-lost'))
+      expect([cause, verify(REDIS, picture, cause, 'redis-9').verdict]).toEqual([cause, 'unknown']);
+  });
+
+  it('does not trust the cached settings of a server that is down', () => {
+    const picture = redis.picture([redis.dead('redis-0', 60)]);
+    expect(verify(REDIS, picture, 'setting-changed', 'redis-0 maxmemory').verdict).toBe('unknown');
+  });
+});
