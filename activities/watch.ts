@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { Context } from '@temporalio/activity';
 import { type Instant, instant } from '../src/domain/ids.js';
 import { advance, type Findings, NOTHING_WATCHED } from '../src/domain/watching.js';
+import { withPriority } from '../src/reasoner/rules/matching.js';
 import type { WatchActivities } from '../workflows/activity-contract.js';
 import type { DeskPort } from '../workflows/contract.js';
 import { cancellation, stopIfCancelled } from './cancellation.js';
@@ -54,7 +55,7 @@ export function createWatch(deps: WatchDeps): WatchActivities {
 
 async function watchSubject(deps: WatchDeps, room: Room): Promise<void> {
   const context = Context.current();
-  const tell = createReporter(deps, room.subject.name);
+  const tell = createReporter(deps, room.subject);
   let state = NOTHING_WATCHED;
   for (let sample = 0; sample < SAMPLES_PER_WATCH; sample += 1) {
     const began = deps.now();
@@ -75,7 +76,7 @@ async function watchSubject(deps: WatchDeps, room: Room): Promise<void> {
 const isCalm = ({ active, suspect }: Findings): boolean => active.length + suspect.length === 0;
 
 /** Reports on change and as a keep-alive. What could not be delivered is told again with the next sample. */
-function createReporter({ desk, now, warn }: WatchDeps, subject: string) {
+function createReporter({ desk, now, warn }: WatchDeps, { name: subject, rules }: Room['subject']) {
   const watch = randomUUID();
   const givenOutMs = Context.current().info.currentAttemptScheduledTimestampMs;
   let seq = 0;
@@ -85,7 +86,8 @@ function createReporter({ desk, now, warn }: WatchDeps, subject: string) {
     if (text === told.text && now() - told.at < KEEP_ALIVE_MS) return false;
     seq += 1;
     try {
-      await desk.report({ subject, watch, seq, at, givenOutMs, ...findings });
+      const active = findings.active.map((violation) => withPriority(rules, violation));
+      await desk.report({ subject, watch, seq, at, givenOutMs, ...findings, active });
       told = { text, at: now() };
       return true;
     } catch (error) {
@@ -95,6 +97,6 @@ function createReporter({ desk, now, warn }: WatchDeps, subject: string) {
   };
 }
 
-/** What counts as a change: who is active, suspect or judged; not the ages in the messages. */
+/** What counts as a change: who is active and how severely, suspect or judged; not the ages in the messages. */
 const outline = ({ active, suspect, judged }: Findings): string =>
-  JSON.stringify([active.map((v) => v.fingerprint).sort(), [...suspect].sort(), [...judged].sort()]);
+  JSON.stringify([active.map((v) => `${v.fingerprint} ${v.severity}`).sort(), [...suspect].sort(), [...judged].sort()]);

@@ -155,7 +155,7 @@ export interface Ending {
   readonly undo?: boolean;
 }
 
-/** Signal `sighting` from the desk: what was added and what cleared, and everything that is active now. */
+/** Signal `sighting` from the desk: symptoms that are new or more severe, and those that cleared. */
 export interface Sighting {
   readonly at: Instant;
   readonly added: readonly Violation[];
@@ -205,6 +205,8 @@ export interface TicketStatus {
   readonly phase: string;
   readonly severity: string;
   readonly symptom: string;
+  /** Set when `symptom` has recovered on an open ticket: the worst active symptom, or `recovered: ...` if none is left. */
+  readonly current?: string;
   /** What earlier incidents and runbooks tell of it, a line each; absent: nothing. */
   readonly known?: readonly string[];
   readonly openedAt: Instant;
@@ -243,7 +245,7 @@ export interface TicketStatus {
 
 /** One row of `medic tickets`, which stands with the workflow as memo `row`. */
 export interface TicketRow
-  extends Pick<TicketStatus, 'ticket' | 'phase' | 'symptom' | 'openedAt' | 'belief' | 'waitsFor'> {
+  extends Pick<TicketStatus, 'ticket' | 'phase' | 'symptom' | 'openedAt' | 'belief' | 'waitsFor' | 'current'> {
   readonly pending: { readonly expiresAt: Instant | null } | null;
 }
 

@@ -61,10 +61,10 @@ import { listedAs } from './listed.js';
 import {
   closeOver,
   endWindow,
+  getCorrelationRules,
   maintain,
   refuseMisshapen,
   refuseNoWindow,
-  stormRule,
   waitOrWindowEnd,
   withoutHeld,
 } from './maintenance.js';
@@ -152,7 +152,7 @@ interface Handling {
 async function handleReport(handling: Handling, message: Report): Promise<void> {
   const { books } = handling;
   if (isKnown(books, message)) return;
-  const dispatch = correlate(books.get().tickets, withoutHeld(books, message), stormRule());
+  const dispatch = correlate(books.get().tickets, withoutHeld(books, message), getCorrelationRules());
   await carryOut(handling, { dispatch, at: message.at });
   books.update((desk) => pruneDesk(desk, now()));
 }

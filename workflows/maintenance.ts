@@ -1,5 +1,5 @@
 import { ApplicationFailure, condition, patched } from '@temporalio/workflow';
-import { correlate, type Dispatch, type StormRule } from '../src/domain/correlation.js';
+import { type CorrelationRules, correlate, type Dispatch } from '../src/domain/correlation.js';
 import { type DeskState, maintenanceOf } from '../src/domain/desk.js';
 import type { Instant } from '../src/domain/ids.js';
 import {
@@ -65,8 +65,11 @@ function openOf({ get }: Books, { id }: WindowEnd): MaintenanceWindow {
   return window;
 }
 
-/** Desks of 0.1 put a fault into the ticket of a storm. */
-export const stormRule = (): StormRule => (patched('storms-stay-apart') ? 'apart' : 'together');
+/** Older histories put a fault into the ticket of a storm, and ignored symptoms that got worse. */
+export const getCorrelationRules = (): CorrelationRules => ({
+  storms: patched('storms-stay-apart') ? 'apart' : 'together',
+  routesWorseSymptoms: patched('worse-symptoms-are-routed'),
+});
 
 /** What of a report the desk has to see; the rest is written down in its windows. */
 export function withoutHeld({ get, update }: Books, report: Report): Report {
@@ -94,7 +97,7 @@ export function closeOver(books: Books): Dispatch | null {
   }
   const active = [...new Map(left.map((violation) => [violation.fingerprint, violation])).values()];
   const report = { subject: books.subject, seq: 0, watch: 'maintenance', at, active, suspect: [], judged: [] };
-  return correlate(books.get().tickets, withoutHeld(books, report), stormRule());
+  return correlate(books.get().tickets, withoutHeld(books, report), getCorrelationRules());
 }
 
 /** Waits for `woken`, at most until the next window ends. Without a window it is a plain wait, as it always was. */

@@ -1,5 +1,6 @@
 import { confidenceOf, leading } from '../src/domain/board.js';
 import { causeName } from '../src/domain/cause.js';
+import { describeCurrentSymptom } from '../src/domain/symptom-lines.js';
 import type { Ticket } from '../src/domain/ticket.js';
 import { waitsFor } from '../src/domain/waits-for.js';
 import type { TicketRow } from './contract.js';
@@ -9,6 +10,7 @@ export function ticketRow(ticket: Ticket): TicketRow {
   const { id, phase, symptom, openedAt, pending } = ticket;
   return {
     ...{ ticket: id, phase, symptom, openedAt, belief: beliefOf(ticket), waitsFor: waitsFor(ticket) },
+    current: describeCurrentSymptom(ticket),
     pending: pending && { expiresAt: pending.expiresAt },
   };
 }

@@ -69,7 +69,7 @@ export const ticketTable = (tickets: readonly TicketRow[], now: number) => ({
   rows: tickets.map((t) => [
     t.ticket,
     t.phase,
-    t.symptom,
+    t.current ?? t.symptom,
     t.belief ? `${t.belief.cause} (${t.belief.confidence.toFixed(2)})` : '-',
     age(now - Date.parse(t.openedAt)),
     waitsFor(t, now),

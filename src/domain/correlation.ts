@@ -1,6 +1,6 @@
 import type { Instant, Target, TicketId } from './ids.js';
 import { between } from './ids.js';
-import type { Report, Violation } from './violation.js';
+import { isMoreSevere, mergeViolations, type Report, takesPriority, type Violation } from './violation.js';
 
 /** What the desk remembers of an open ticket. */
 export interface OpenTicket {
@@ -33,17 +33,36 @@ const STORM = 10;
 /** `apart`: a ticket that holds a storm takes in no fault with a target. `together`: it did in 0.1. */
 export type StormRule = 'apart' | 'together';
 
+export interface CorrelationRules {
+  /** @default 'apart' */
+  readonly storms?: StormRule;
+  /**
+   * Whether a rise in severity reaches its ticket, and a worse fault than that of a closed ticket opens a new one.
+   * It is `false` only while an older history replays.
+   *
+   * @default true
+   */
+  readonly routesWorseSymptoms?: boolean;
+}
+
 /**
  * Turns one level-triggered report into work. Same declared target: same ticket. Untargeted symptoms: the oldest
  * ticket of the last minute, else one ticket of their own, which the first targeted violation of that minute joins.
  * Something clears only when its invariant was judged long enough and it is neither active nor suspect, or when the source
  * beside the patrol that told of it says that it is over.
  */
-export function correlate(tickets: readonly OpenTicket[], report: Report, storms: StormRule = 'apart'): Dispatch {
+export function correlate(tickets: readonly OpenTicket[], report: Report, rules: CorrelationRules = {}): Dispatch {
+  const { storms = 'apart', routesWorseSymptoms = true } = rules;
+  const worsened = routesWorseSymptoms ? findWorsened(tickets, report) : [];
+  const moved = worsened.filter(({ isQuiet }) => isQuiet);
   const known = new Set(tickets.flatMap((ticket) => ticket.active.map((v) => v.fingerprint)));
-  const fresh = report.active.filter((violation) => !known.has(violation.fingerprint));
+  const fresh = [
+    ...report.active.filter((violation) => !known.has(violation.fingerprint)),
+    ...moved.flatMap(({ violations }) => violations),
+  ];
   const targets = [...new Set(fresh.flatMap((v) => (v.target === null ? [] : [v.target])))];
-  const plan = new Plan(tickets, report.at, storms);
+  const plan = new Plan(tickets, report.at, { storms, routesWorseSymptoms });
+  for (const { ticket, violations, isQuiet } of worsened) if (!isQuiet) plan.attach(ticket, violations);
   for (const target of targets)
     plan.place(
       target,
@@ -51,7 +70,22 @@ export function correlate(tickets: readonly OpenTicket[], report: Report, storms
     );
   const untargeted = fresh.filter((v) => v.target === null);
   if (untargeted.length > 0) plan.placeSymptoms(untargeted);
-  return { ...plan.result(), clear: cleared(tickets, report) };
+  return {
+    ...plan.result(),
+    clear: [...cleared(tickets, report), ...moved.map(({ ticket, violations }) => ({ ticket, violations }))],
+  };
+}
+
+/** Finds known violations whose severity rose. Those of a quiet ticket leave it, because nobody watches that ticket. */
+function findWorsened(tickets: readonly OpenTicket[], { active }: Report) {
+  const reported = new Map(active.map((violation) => [violation.fingerprint, violation]));
+  return tickets.flatMap(({ id, quiet, active: known }) => {
+    const violations = known.flatMap(({ fingerprint, severity }) => {
+      const now = reported.get(fingerprint);
+      return now && isMoreSevere(now.severity, severity) ? [now] : [];
+    });
+    return violations.length > 0 ? [{ ticket: id, isQuiet: quiet === true, violations }] : [];
+  });
 }
 
 function cleared(tickets: readonly OpenTicket[], report: Report): Dispatch['clear'] {
@@ -77,11 +111,12 @@ class Plan {
   constructor(
     private readonly tickets: readonly OpenTicket[],
     private readonly at: Instant,
-    private readonly storms: StormRule,
+    private readonly rules: Required<CorrelationRules>,
   ) {}
 
   place(target: Target, violations: readonly Violation[]): void {
-    const ticket = this.openFirst().find((t) => t.target === target) ?? this.recentSymptomTicket();
+    const ticket =
+      this.candidatesFor(violations).find((t) => t.target === target) ?? this.recentSymptomTicket(violations);
     if (!ticket) {
       this.opened.push({ target, violations: [...violations] });
       return;
@@ -91,9 +126,9 @@ class Plan {
   }
 
   placeSymptoms(violations: readonly Violation[]): void {
-    const ticket = this.recent().at(0);
+    const ticket = this.recent(violations).at(0);
     const [first] = this.opened;
-    const old = this.openFirst().find((t) => t.target === null);
+    const old = this.candidatesFor(violations).find((t) => t.target === null);
     if (ticket) this.attach(ticket.id, violations);
     else if (first) first.violations.push(...violations);
     else if (old) this.attach(old.id, violations);
@@ -104,12 +139,22 @@ class Plan {
     return { attach: [...this.attached].map(([ticket, violations]) => ({ ticket, violations })), open: this.opened };
   }
 
-  private attach(ticket: TicketId, violations: readonly Violation[]): void {
+  attach(ticket: TicketId, violations: readonly Violation[]): void {
     this.attached.set(ticket, [...(this.attached.get(ticket) ?? []), ...violations]);
   }
 
-  private recent(): readonly OpenTicket[] {
-    return this.openFirst().filter((ticket) => between(ticket.openedAt, this.at) <= SYMPTOM_WINDOW_MS);
+  /** A quiet ticket only takes symptoms of the fault that it was closed with, never a worse one. */
+  private candidatesFor(violations: readonly Violation[]): readonly OpenTicket[] {
+    const hides = ({ quiet, active }: OpenTicket) =>
+      quiet === true &&
+      violations.some(
+        (v) => takesPriority(v, active) || active.every(({ severity }) => isMoreSevere(v.severity, severity)),
+      );
+    return this.openFirst().filter((ticket) => !this.rules.routesWorseSymptoms || !hides(ticket));
+  }
+
+  private recent(violations: readonly Violation[]): readonly OpenTicket[] {
+    return this.candidatesFor(violations).filter((ticket) => between(ticket.openedAt, this.at) <= SYMPTOM_WINDOW_MS);
   }
 
   /** Open ones before quiet ones, the oldest first. */
@@ -119,18 +164,18 @@ class Plan {
     );
   }
 
-  private recentSymptomTicket(): OpenTicket | undefined {
-    const isOpen = ({ active }: OpenTicket) => this.storms === 'together' || active.length < STORM;
-    return this.recent().find((ticket) => ticket.target === null && !this.adopted.has(ticket.id) && isOpen(ticket));
+  private recentSymptomTicket(violations: readonly Violation[]): OpenTicket | undefined {
+    const isOpen = ({ active }: OpenTicket) => this.rules.storms === 'together' || active.length < STORM;
+    return this.recent(violations).find(
+      (ticket) => ticket.target === null && !this.adopted.has(ticket.id) && isOpen(ticket),
+    );
   }
 }
 
 /** The ticket after violations were given to it; an untargeted one takes the first declared target. */
 export function withViolations(ticket: OpenTicket, violations: readonly Violation[]): OpenTicket {
-  const names = new Set(ticket.active.map((v) => v.fingerprint));
-  const added = violations.filter((v) => !names.has(v.fingerprint));
   const target = ticket.target ?? violations.find((v) => v.target !== null)?.target ?? null;
-  return { ...ticket, target, active: [...ticket.active, ...added] };
+  return { ...ticket, target, active: mergeViolations(ticket.active, violations) };
 }
 
 /** The ticket after violations cleared. */

@@ -18,6 +18,8 @@ export interface Digest {
   readonly violations: readonly Violation[];
   /** Violations of this ticket that cleared, with the time; evidence, not proof. */
   readonly cleared: readonly { readonly violation: Violation; readonly at: Instant }[];
+  /** When a new or worse symptom last reopened the ticket. Earlier query results are outdated. */
+  readonly reopenedAt?: Instant;
   readonly picture: { readonly evidence: EvidenceId; readonly lines: readonly string[] };
   /** What code recognised in this picture as being as it should be. */
   readonly expected: readonly Expectation[];

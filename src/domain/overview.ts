@@ -10,8 +10,9 @@ import { memoryLines } from './memory.js';
 import { isClosed } from './phases.js';
 import { describeCall } from './query.js';
 import { dots, tellAuthor, tellEvidence, tellRuling, tellSpent } from './story.js';
+import { listSymptoms, withAge } from './symptom-lines.js';
 import { tellTime } from './tell-time.js';
-import { beganAt, type Pending, type Ticket } from './ticket.js';
+import type { Pending, Ticket } from './ticket.js';
 
 /** Lines of a kind that are shown; the others are counted. */
 const MOST = 3;
@@ -25,9 +26,9 @@ export function overview(ticket: Ticket, now?: Instant): readonly Section[] {
   const sections: readonly Section[] = [
     ['needs you', whyPerson(ticket)],
     ['known', ticket.memory ? memoryLines(ticket.memory).slice(0, MOST) : []],
-    ['wrong', wrong(ticket, now)],
-    ['cluster', lastState(ticket)],
-    ['cause', cause(ticket)],
+    ['wrong', listSymptoms(ticket, now)],
+    ['cluster', lastState(ticket, now)],
+    ['cause', cause(ticket, now)],
     ['evidence', few(evidence(ticket).map(tellEvidence))],
     ['ruled out', ruledOut(ticket)],
     ['tried', few(tried(ticket))],
@@ -70,34 +71,30 @@ function whyPerson({ id, phase, brief }: Ticket): readonly string[] {
   return phase === 'escalated' && first !== '' ? [first.replace(`${id} needs a person: `, '')] : [];
 }
 
-function wrong(ticket: Ticket, now?: Instant): readonly string[] {
-  const { violations, symptom, phase } = ticket;
-  const since = `since ${tellTime(beganAt(ticket), now)}`;
-  const [first, ...rest] = violations.map(({ message }) => message);
-  if (first === undefined) return [`${symptom} (${since}${isClosed(phase) ? '' : '; it holds again'})`];
-  const shown = rest.slice(0, MOST - 1);
-  const more = rest.length - shown.length;
-  return [`${first} (${since})`, ...shown, ...(more > 0 ? [`and ${more} more`] : [])];
-}
-
 /** The first line of the cluster state that was read last. */
-function lastState({ trail, phase }: Ticket): readonly string[] {
+function lastState({ trail, phase, symptomLog }: Ticket, now?: Instant): readonly string[] {
   const last = trail.events.findLast((event) => event.type === 'picture');
-  return last?.type === 'picture' && !isClosed(phase) ? last.lines.slice(0, 1) : [];
+  if (last?.type !== 'picture' || isClosed(phase) || last.at < (symptomLog?.reopenedAt ?? '')) return [];
+  return last.lines.slice(0, 1).map((line) => withAge(line, last.at, now));
 }
 
-function cause({ board }: Ticket): readonly string[] {
+function cause({ board, trail, phase }: Ticket, now?: Instant): readonly string[] {
   const first = leading(board);
   const others = board.filter((h) => h !== first && h.status !== 'refuted').map(believed);
   if (!first) return board.length > 0 ? ['none that is known fits'] : [];
-  return [`${believed(first)}: ${first.because}`, ...(others.length > 0 ? [`or ${others.join(', ')}`] : [])];
+  const line = `${believed(first)}: ${first.because}`;
+  const diagnosedAt = isClosed(phase) ? undefined : trail.events.findLast(({ type }) => type === 'thought')?.at;
+  return [
+    diagnosedAt ? withAge(line, diagnosedAt, now) : line,
+    ...(others.length > 0 ? [`or ${others.join(', ')}`] : []),
+  ];
 }
 
 const believed = (h: Hypothesis): string => `${causeName(h.cause)} (${confidenceOf(h).toFixed(2)})`;
 
 /** What speaks for the leading hypothesis, else what was asked last. */
-function evidence({ board, evidence: all }: Ticket): readonly Evidence[] {
-  const queries = all.filter(({ call }) => call !== null);
+function evidence({ board, evidence: all, symptomLog }: Ticket): readonly Evidence[] {
+  const queries = all.filter(({ call, at }) => call !== null && at >= (symptomLog?.reopenedAt ?? ''));
   const cited = queries.filter(({ id }) => leading(board)?.for.includes(id));
   return cited.length > 0 ? cited : queries;
 }

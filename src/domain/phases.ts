@@ -56,6 +56,7 @@ export const MOVES = {
   escalated: { from: OPEN_PHASES.filter((phase) => phase !== 'escalated'), to: 'escalated' },
   taken: { from: OPEN_PHASES, to: 'escalated' },
   hinted: { from: ['escalated'], to: 'investigating' },
+  reopened: { from: ['investigating', 'awaiting-approval', 'escalated'], to: 'investigating' },
   askedAgain: { from: ['escalated'], to: 'awaiting-approval' },
   aborted: { from: OPEN_PHASES, to: 'aborted' },
   closedByPerson: { from: AT_REST, to: 'closed-by-person' },

@@ -19,6 +19,13 @@ export function writeBrief(ticket: Ticket, reason: string): string {
   ].join('\n');
 }
 
+/** Writes the brief of an escalated ticket again, for the same reason but with its current symptoms. */
+export function refreshBrief(ticket: Ticket): string {
+  const handOver = ticket.trail.events.findLast((event) => event.type === 'moved');
+  if (handOver?.type !== 'moved') return ticket.brief ?? ticket.symptom;
+  return writeBrief({ ...ticket, brief: null }, handOver.because);
+}
+
 function left({ limits, spent }: Ticket): string {
   return `${limits.turns - spent.turns} turns · ${limits.looks - spent.looks} queries · ${limits.acts - spent.acts} acts`;
 }

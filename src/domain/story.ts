@@ -46,7 +46,7 @@ function words(event: Happening): Words {
     case 'sighted':
       return { tag: 'also', lines: event.violations.map((v) => `${v.invariant}: ${v.message}`) };
     case 'cleared':
-      return { tag: 'clear', lines: [`holds again: ${event.violations.map(violationName).join(', ')}`] };
+      return { tag: 'clear', lines: [`recovered: ${event.violations.map(violationName).join(', ')}`] };
     case 'turn':
       return { tag: `turn ${event.turn}`, lines: [], details: [`run ${event.run}`] };
     case 'reset':
@@ -176,6 +176,7 @@ const UNEXPLAINED: ReadonlySet<Move> = new Set([
   'undone',
   'selfCleared',
   'askedAgain',
+  'reopened',
 ]);
 
 function tellMove({ from, to, why, because }: Extract<Happening, { type: 'moved' }>): Words {

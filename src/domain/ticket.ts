@@ -13,7 +13,7 @@ import { NOTHING_NOTED, type Progress } from './progress.js';
 import type { ProofResult, ProofRule } from './proof.js';
 import type { Basis, Proposal, Ruling, Step, StepDraft, StepRuling } from './proposal.js';
 import { EMPTY_TRAIL, type Trail } from './trail.js';
-import type { Severity, Violation } from './violation.js';
+import { findWorst, type Severity, type Violation } from './violation.js';
 
 /** One incident. Everything a ticket workflow remembers; a plain value, carried whole through continue-as-new. */
 export interface Ticket {
@@ -25,11 +25,13 @@ export interface Ticket {
   readonly phase: Phase;
   readonly recurrenceOf: TicketId | null;
   readonly flapping: boolean;
-  /** The first violation's message: what people call this incident. */
+  /** The worst violation's message: what people call this incident. */
   readonly symptom: string;
   readonly severity: Severity;
   readonly violations: readonly Violation[];
   readonly cleared: readonly { readonly violation: Violation; readonly at: Instant }[];
+  /** Absent until the first turn or the first change of its symptoms. */
+  readonly symptomLog?: SymptomLog;
   /** What was known of it when it was filed. Absent: nothing was looked up. */
   readonly memory?: Recollection;
   readonly turn: number;
@@ -76,6 +78,17 @@ export interface Ticket {
   readonly report?: AgentReport;
   /** What a model made of it; absent: none did. */
   readonly explained?: string;
+}
+
+/** Which symptoms a ticket has dealt with, so that each one reopens it only once. */
+export interface SymptomLog {
+  /** By fingerprint: the severity at which a symptom was investigated or reported to a person. */
+  readonly handled: Readonly<Record<string, Severity>>;
+  /** New or worse symptoms that the current diagnosis does not account for. */
+  readonly unhandled: readonly Violation[];
+  readonly reopenCount: number;
+  /** Diagnoses and query results from before this time describe a different fault. */
+  readonly reopenedAt?: Instant;
 }
 
 /** One run of an agent. What it was given is the first evidence of the ticket. */
@@ -162,12 +175,8 @@ export interface Admission {
   readonly causes: readonly string[];
 }
 
-const SEVERITIES: readonly Severity[] = ['critical', 'high', 'medium', 'info'];
-
 export function openTicket(filing: Filing, admission: Admission): Ticket {
-  const worst = [...filing.violations].sort(
-    (a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity),
-  )[0];
+  const worst = findWorst(filing.violations);
   return {
     id: filing.id,
     subject: filing.subject,

@@ -4,6 +4,20 @@ import type { Instant, Target } from './ids.js';
 /** How soon somebody must care; `info` never files a ticket. */
 export type Severity = 'critical' | 'high' | 'medium' | 'info';
 
+const SEVERITIES: readonly Severity[] = ['critical', 'high', 'medium', 'info'];
+
+export const isMoreSevere = (a: Severity, b: Severity): boolean => SEVERITIES.indexOf(a) < SEVERITIES.indexOf(b);
+
+/** Sorts the most severe first, and keeps the order of equally severe ones. */
+export const sortBySeverity = (violations: readonly Violation[]): Violation[] =>
+  [...violations].sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
+
+export const findWorst = (violations: readonly Violation[]): Violation | undefined => sortBySeverity(violations)[0];
+
+/** Checks whether the diagnosis rules would investigate `symptom` before all of `others`. */
+export const takesPriority = ({ priority }: Violation, others: readonly Violation[]): boolean =>
+  priority !== undefined && others.every((other) => other.priority === undefined || priority < other.priority);
+
 /** What one look at a picture says about one invariant. */
 export interface Check {
   readonly invariant: string;
@@ -38,8 +52,20 @@ export interface Violation extends Broken {
   readonly fingerprint: string;
   /** First bad sample. */
   readonly since: Instant;
+  /** Position of the first diagnosis rule that covers it; 0 is investigated first. Absent if no rule does, as for an alert. */
+  readonly priority?: number;
   /** What stands for more than one line can say. A ticket gives it an id of its own and keeps it with its evidence. */
   readonly kept?: Omit<Evidence, 'id'>;
+}
+
+/** Adds violations to a list. One that is already listed is replaced only if its severity rose. */
+export function mergeViolations(known: readonly Violation[], added: readonly Violation[]): Violation[] {
+  const merged = new Map(known.map((violation) => [violation.fingerprint, violation]));
+  for (const violation of added) {
+    const before = merged.get(violation.fingerprint);
+    if (!before || isMoreSevere(violation.severity, before.severity)) merged.set(violation.fingerprint, violation);
+  }
+  return [...merged.values()];
 }
 
 /** The stable name by which the desk dedupes. */

@@ -2,6 +2,7 @@ import { patched } from '@temporalio/workflow';
 import { tellNeed } from '../../src/domain/approval.js';
 import { between, instant } from '../../src/domain/ids.js';
 import { inColumns, overview } from '../../src/domain/overview.js';
+import { hasNewSymptoms } from '../../src/domain/reopening.js';
 import { inMarkdown } from '../../src/domain/text/markdown.js';
 import type { Pending } from '../../src/domain/ticket.js';
 import { deskwork } from '../activity-options.js';
@@ -40,7 +41,8 @@ export async function awaitAnswer(run: TicketRun, inbox: Inbox): Promise<void> {
   await waitForPerson(run, {
     what: `an answer to #${number}`,
     expiresAt,
-    woken: () => isAnswered(inbox) || run.wish !== null || inbox.hinted || nothingLeft(run),
+    woken: () =>
+      isAnswered(inbox) || run.wish !== null || inbox.hinted || nothingLeft(run) || hasNewSymptoms(run.ticket),
     goesOn: async () => {
       const had = countOf(run.ticket.pending);
       const end = inbox.amendment ? await weighAmendment(run, inbox) : await weighAnswer(run, inbox);
@@ -55,7 +57,7 @@ export async function awaitAnswer(run: TicketRun, inbox: Inbox): Promise<void> {
     telling: { kind: 'needs-you', text: question },
   });
   run.change({ waitedMs: run.ticket.waitedMs + between(started, run.now()) });
-  if (run.wish || hasLeft) return;
+  if (run.wish || hasLeft || (hasNewSymptoms(run.ticket) && !isAnswered(inbox))) return;
   const isOpen = !isAnswered(inbox) && !inbox.hinted && !nothingLeft(run) && between(run.now(), expiresAt) > 0;
   // Approvals belong to the run in which it was asked.
   if (isOpen) return run.move('basisChanged', 'it is asked again, as the ticket goes on in a new run');

@@ -2,8 +2,10 @@ import { condition, defineQuery, defineSignal, defineUpdate, patched, setHandler
 import { type Amended, type Amendment, faultOfAmendment } from '../../src/domain/amendment.js';
 import type { Hypothesis } from '../../src/domain/hypothesis.js';
 import { noteNews } from '../../src/domain/progress.js';
+import { triageSymptoms } from '../../src/domain/reopening.js';
 import type { Ticket } from '../../src/domain/ticket.js';
 import type { TrailEvent } from '../../src/domain/trail.js';
+import { mergeViolations } from '../../src/domain/violation.js';
 import {
   type Decision,
   type Ending,
@@ -183,12 +185,14 @@ const rank = ({ kind, kill, undo }: Wish): number =>
 function takeSighting(run: TicketRun, { at, added, cleared }: Sighting): void {
   const gone = new Set(cleared.map((v) => v.fingerprint));
   const kept = run.ticket.violations.filter((v) => !gone.has(v.fingerprint));
-  const known = new Set(kept.map((v) => v.fingerprint));
+  const isTriaged = run.openPhase !== null && patched('worse-symptoms-reopen');
   run.change({
-    violations: [...kept, ...added.filter((v) => !known.has(v.fingerprint))],
+    ...(isTriaged && triageSymptoms(run.ticket, { at, added, cleared })),
+    violations: mergeViolations(kept, added),
     cleared: [...run.ticket.cleared, ...cleared.map((violation) => ({ violation, at }))].slice(-50),
   });
   if (added.length > 0) run.happen({ type: 'sighted', violations: added });
   run.takeKept(added);
   if (cleared.length > 0) run.happen({ type: 'cleared', violations: cleared });
+  if (isTriaged) run.showSymptoms();
 }

@@ -1,5 +1,6 @@
 import { condition } from '@temporalio/workflow';
 import { mayReturn } from '../../src/domain/board.js';
+import { hasNewSymptoms } from '../../src/domain/reopening.js';
 import type { Inbox } from './messages.js';
 import type { TicketRun } from './run.js';
 import { waitForPerson } from './wait-for-person.js';
@@ -30,7 +31,7 @@ export async function awaitPerson(run: TicketRun, inbox: Inbox, remind: () => Pr
   await waitForPerson(run, {
     what: 'a person',
     expiresAt: null,
-    woken: () => inbox.hinted || run.wish !== null || nothingLeft(run),
+    woken: () => inbox.hinted || run.wish !== null || nothingLeft(run) || hasNewSymptoms(run.ticket),
     remind,
     telling: { kind: 'escalated', text: run.ticket.brief ?? run.ticket.symptom },
   });

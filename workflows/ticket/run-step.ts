@@ -6,6 +6,7 @@ import type { Permit } from '../../src/domain/ticket.js';
 import type { StepRef } from '../activity-contract.js';
 import { deskwork } from '../activity-options.js';
 import { type AtStep, actOnce, type StepEnd } from './act-once.js';
+import { createSymptomNotifier } from './new-symptoms.js';
 import type { TicketRun } from './run.js';
 
 /** A step whose turn it is. */
@@ -48,6 +49,7 @@ export async function runStep(run: TicketRun, permit: Permit, { step, number, un
 async function passGate(run: TicketRun, { permit, ref, step, undoes }: AtStep): Promise<Lease | StepEnd> {
   const started = run.now();
   const action = step.action ?? 'call';
+  const notifyOfNewSymptoms = createSymptomNotifier(run);
   let told = '';
   for (;;) {
     const answer = await deskwork.gate.executeWithOptions({ summary: `gate: ${inMarkdown(step.describe)}` }, [
@@ -72,6 +74,7 @@ async function passGate(run: TicketRun, { permit, ref, step, undoes }: AtStep): 
     if (answer.reason !== told) run.happen({ type: 'gate', granted: false, reason: answer.reason });
     told = answer.reason;
     run.show(`waiting for the gate: ${answer.reason}`);
+    await notifyOfNewSymptoms(answer.why === 'held' ? 'filed' : 'escalated');
     await condition(() => run.wish !== null, run.times.gateRetryMs, {
       summary: `gate shut: ${inMarkdown(answer.reason)}`,
     });

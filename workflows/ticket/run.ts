@@ -42,6 +42,7 @@ export class TicketRun {
   /** Cancels the step that is being carried out; set by the main loop. */
   interrupt: () => void = () => {};
   private allotted: number;
+  private awaiting = '';
   private readonly list = listedAs(LISTED.ticket);
 
   constructor(
@@ -101,6 +102,7 @@ export class TicketRun {
 
   /** Makes the Temporal UI tell the present state. */
   show(awaiting: string): void {
+    this.awaiting = awaiting;
     const belief = leading(this.state.board);
     const target = targetOf(this.state);
     upsertSearchAttributes([
@@ -110,6 +112,12 @@ export class TicketRun {
     ]);
     setCurrentDetails(currentDetails(this.state, awaiting));
     this.list(ticketRow(this.state));
+  }
+
+  /** Updates the Temporal UI and ticket lists after the symptoms changed. */
+  showSymptoms(): void {
+    upsertSearchAttributes([{ key: ATTRIBUTES.severity, value: this.state.severity }]);
+    this.show(this.awaiting);
   }
 
   /** Violations that only count what they are about bring the whole of it along, which becomes evidence. */

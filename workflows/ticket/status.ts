@@ -1,5 +1,6 @@
 import { workflowInfo } from '@temporalio/workflow';
 import { memoryLines } from '../../src/domain/memory.js';
+import { describeCurrentSymptom } from '../../src/domain/symptom-lines.js';
 import { waitsFor } from '../../src/domain/waits-for.js';
 import type { TicketStatus } from '../contract.js';
 import { beliefOf } from '../ticket-row.js';
@@ -14,6 +15,7 @@ export function ticketStatus(run: TicketRun): TicketStatus {
     phase: ticket.phase,
     severity: ticket.severity,
     symptom: ticket.symptom,
+    current: describeCurrentSymptom(ticket),
     ...(ticket.memory && { known: memoryLines(ticket.memory) }),
     openedAt: ticket.openedAt,
     belief: beliefOf(ticket),

@@ -1,5 +1,6 @@
 import { condition } from '@temporalio/workflow';
 import { between } from '../../src/domain/ids.js';
+import { hasNewSymptoms } from '../../src/domain/reopening.js';
 import { writeBrief } from '../../src/domain/report.js';
 import { inMarkdown } from '../../src/domain/text/markdown.js';
 import type { Taken } from '../../src/domain/ticket.js';
@@ -33,7 +34,7 @@ const done = ({ ticket }: TicketRun): string[] =>
 export async function whileTaken(run: TicketRun, inbox: Inbox, { by }: Taken): Promise<void> {
   const started = run.now();
   const isCalm = () => run.ticket.violations.length === 0;
-  const over = () => inbox.hinted || run.wish !== null;
+  const over = () => inbox.hinted || run.wish !== null || hasNewSymptoms(run.ticket);
   let wasCalm = isCalm();
   while (!over()) {
     const woken = () => over() || isCalm() !== wasCalm;

@@ -9,6 +9,7 @@ import {
 } from '@temporalio/workflow';
 import { recurrenceWords } from '../../src/domain/memory.js';
 import type { OpenPhase } from '../../src/domain/phases.js';
+import { refreshBrief } from '../../src/domain/report.js';
 import { openTicket, resumeTicket } from '../../src/domain/ticket.js';
 import { waitsFor } from '../../src/domain/waits-for.js';
 import { deskwork } from '../activity-options.js';
@@ -20,6 +21,7 @@ import { escalate } from './escalate.js';
 import { finish } from './finish.js';
 import { judgeProposal } from './judge.js';
 import { type Inbox, listen } from './messages.js';
+import { mustReopen, reopen } from './new-symptoms.js';
 import { archivedForNext, mayGoOn } from './next-run.js';
 import { recall } from './recall.js';
 import { release, remediate } from './remediate.js';
@@ -53,6 +55,7 @@ export async function ticket(input: TicketInput): Promise<TicketResult> {
   else if (patched('shown-in-each-run')) run.show(`goes on: ${waitsFor(run.ticket)}`);
   for (let phase = run.openPhase; phase; phase = run.openPhase) {
     if (isDue(run.wish, phase)) await fulfil(run);
+    else if (mustReopen(run.ticket)) await carryOutStage(run, () => reopen(run, input.admission.limits));
     else await carryOutStage(run, () => stages[phase](run, inbox));
     if (mayGoOn(run, inbox)) await carryOn(run, inbox, input);
   }
@@ -141,7 +144,7 @@ async function remind(run: TicketRun): Promise<void> {
     {
       ticket: run.ticket.id,
       kind: 'reminder',
-      text: run.ticket.brief ?? run.ticket.symptom,
+      text: run.ticket.errand ? (run.ticket.brief ?? run.ticket.symptom) : refreshBrief(run.ticket),
       severity: run.ticket.severity,
     },
   ]);

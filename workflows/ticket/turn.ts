@@ -8,6 +8,7 @@ import type { NextStep, Thought } from '../../src/domain/next-step.js';
 import { stillStanding } from '../../src/domain/objection.js';
 import { noteWorld, whyStuck } from '../../src/domain/progress.js';
 import { type Call, callBytes } from '../../src/domain/query.js';
+import { markHandled } from '../../src/domain/reopening.js';
 import { counted } from '../../src/domain/story.js';
 import { expectedCause } from '../../src/domain/ticket.js';
 import type { PictureSeen } from '../activity-contract.js';
@@ -41,6 +42,8 @@ export async function turn(run: TicketRun, inbox: Inbox): Promise<void> {
   const seen: Seen = { picture, others };
   // What the reasoner is about to read must not withdraw what it then proposes.
   if (patched('hint-read-by-the-turn')) inbox.hinted = false;
+  if (run.ticket.board.length === 0)
+    run.change({ symptomLog: markHandled(run.ticket, [...run.ticket.violations, ...picture.broken]) });
   const thought = await think(run, number, seen);
   if (typeof thought === 'string') return escalate(run, `thinking failed: ${thought}`);
   takeThought(run, thought);
@@ -78,10 +81,11 @@ async function lookAtPicture(
   return { ...seen, expected: seen.expected ?? [] };
 }
 
-/** Asked before anybody has to think of it; an answer from before the last act is none any more. */
+/** Asked before anybody has to think of it; an answer from before the last act or reopening is none any more. */
 async function lookFirst(run: TicketRun, calls: readonly Call[]): Promise<void> {
-  const { evidence, lastActAt } = run.ticket;
-  const fresh = evidence.filter(({ at }) => lastActAt === null || between(lastActAt, at) > 0);
+  const { evidence, lastActAt, symptomLog } = run.ticket;
+  const changes = [lastActAt, symptomLog?.reopenedAt].filter((at) => typeof at === 'string');
+  const fresh = evidence.filter(({ at }) => changes.every((changedAt) => between(changedAt, at) > 0));
   const asked = new Set(fresh.flatMap(({ call }) => (call ? [callBytes(call)] : [])));
   const unasked = calls.filter((call) => !asked.has(callBytes(call)));
   if (unasked.length > 0 && limitsLeft(run.ticket.limits, run.ticket.spent).looks > 0)
@@ -108,6 +112,7 @@ function digestOf(run: TicketRun, { picture, others }: Seen): Digest {
     at: run.now(),
     violations: [...seen.values()],
     cleared: ticket.cleared,
+    ...(ticket.symptomLog?.reopenedAt && { reopenedAt: ticket.symptomLog.reopenedAt }),
     picture: { evidence: picture.evidence.id, lines: picture.lines },
     expected: picture.expected,
     others,

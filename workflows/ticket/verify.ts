@@ -6,6 +6,7 @@ import { between } from '../../src/domain/ids.js';
 import { judgeProof, newlyBroken, type ProofSample, type ProofState } from '../../src/domain/proof.js';
 import { looking } from '../activity-options.js';
 import { escalate } from './escalate.js';
+import { createSymptomNotifier } from './new-symptoms.js';
 import { proofClock } from './proof-clock.js';
 import type { TicketRun } from './run.js';
 
@@ -18,6 +19,7 @@ export async function verify(run: TicketRun): Promise<void> {
   const samples: ProofSample[] = [];
   const clock = proofClock(run);
   const rule = { ...run.times.proof, letsRowEnd: patched('a-row-of-a-proof-ends') };
+  const notifyOfNewSymptoms = createSymptomNotifier(run);
   let state: ProofState = { result: 'open', inRow: 0, reason: 'no sample yet' };
   while (state.result === 'open' && !run.wish) {
     const sample = await clock.counting(SAMPLE_MS, () => takeSample(run, samples.length + 1));
@@ -25,6 +27,7 @@ export async function verify(run: TicketRun): Promise<void> {
     state = judgeProof(samples, rule, clock.elapsedMs());
     run.happen({ type: 'sampled', sample, inRow: state.inRow, needed: run.times.proof.samples });
     run.show(`proof: ${state.inRow} of ${run.times.proof.samples} healthy samples`);
+    if (sample.healthy === 'no') await notifyOfNewSymptoms('filed');
     if (state.result === 'open') await clock.counting(run.times.proof.sampleMs, () => untilNextSample(run));
   }
   if (state.result !== 'open') await takeProof(run, state, { samples, overMs: between(started, run.now()) });

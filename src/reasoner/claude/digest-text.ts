@@ -26,6 +26,7 @@ export function digestText(digest: Digest, { detail, seenUpTo }: Telling): strin
   const { left } = digest;
   return [
     `TURN ${digest.turn} of ticket ${digest.ticket}, subject ${digest.subject}, environment ${digest.environment}, ${digest.at}`,
+    digest.reopenedAt === undefined ? '' : `REOPENED at ${digest.reopenedAt} ${REOPENED}`,
     section('VIOLATED NOW', violations(digest)),
     section(
       'CLEARED',
@@ -63,6 +64,8 @@ const violations = ({ violations: list }: Digest): string[] =>
   list.length === 0
     ? ['nothing']
     : list.map(({ severity, invariant, message, since }) => `${severity} ${invariant}: ${message} (since ${since})`);
+
+const REOPENED = 'for a new or worse symptom. Earlier hypotheses were discarded, and earlier evidence may be outdated.';
 
 const REMEMBERED =
   'REMEMBERED by people and earlier tickets: no evidence. Ask first what could refute it; a cure that did not last needs another one';

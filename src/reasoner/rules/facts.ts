@@ -31,9 +31,10 @@ export function latestAnswer(digest: Digest, call: Call): Evidence | null {
 }
 
 /** Every fresh piece of evidence of a call, the newest last. */
-export function asked({ evidence, at }: Digest, call: Call): readonly Evidence[] {
+export function asked({ evidence, at, reopenedAt = '' }: Digest, call: Call): readonly Evidence[] {
   const bytes = callBytes(call);
   return evidence.filter(
-    (one) => one.call !== null && callBytes(one.call) === bytes && between(one.at, at) <= FRESH_FOR_MS,
+    (one) =>
+      one.call !== null && callBytes(one.call) === bytes && between(one.at, at) <= FRESH_FOR_MS && one.at >= reopenedAt,
   );
 }

@@ -8,6 +8,12 @@ export interface Followed<P> {
   readonly target: Target;
 }
 
+/** Gives a violation the position of the first rule that covers it, by which tickets tell a new fault from a side effect. */
+export function withPriority<P>(rules: readonly DiagnosisRule<P>[], violation: Violation): Violation {
+  const priority = rules.findIndex((rule) => rule.matches([violation]) !== null);
+  return priority < 0 ? violation : { ...violation, priority };
+}
+
 /** The first rule whose business these violations are. */
 export function ruleThatMatches<P>(
   rules: readonly DiagnosisRule<P>[],

@@ -74,9 +74,9 @@ describe('medic show', () => {
   it('has the proposal, who may approve it, and how', () => {
     expect(shown(AWAITING)).toEqual([
       'tikv/7  awaiting-approval · severity high · opened 2 m ago · waits for you, 29 m left',
-      'wrong     tikv-0 does not answer on its status port (connection refused) (since 03:04:03 UTC)',
-      'cluster   3 of 4 stores Up, PD ok',
-      'cause     process-dead/tikv-0 (0.95): the host shows tikv-0 exited 137, died',
+      'wrong     tikv-0 does not answer on its status port (connection refused) (since 03:04:03 UTC; as of 2 min ago)',
+      'cluster   3 of 4 stores Up, PD ok (as of 2 min ago)',
+      'cause     process-dead/tikv-0 (0.95): the host shows tikv-0 exited 137, died (as of 2 min ago)',
       'evidence  e2 lab$ labctl inspect tikv-0 -> tikv-0 exited 137, died',
       '          e3 lab$ labctl logs tikv-0 -> no line',
       'ruled out process-frozen',
@@ -116,7 +116,7 @@ describe('medic show', () => {
 
   it('gives the date of what did not begin today', () => {
     const violations = VIOLATIONS.map((violation) => ({ ...violation, since: '2025-12-31T23:59:59.000Z' }));
-    expect(shown({ ...OPEN, violations })[1]).toContain('(since 2025-12-31 23:59 UTC)');
+    expect(shown({ ...OPEN, violations })[1]).toContain('(since 2025-12-31 23:59 UTC;');
   });
 
   it.each([OPEN, AWAITING, VERIFYING, ESCALATED, KILLED].map((ticket) => [ticket.phase, ticket] as const))(

@@ -77,7 +77,7 @@ describe('the printed story', () => {
   });
 
   it('leaves out what only confirms the good samples, but tells what clears before', () => {
-    const has = (lines: readonly string[]) => lines.some((line) => line.includes('holds again'));
+    const has = (lines: readonly string[]) => lines.some((line) => line.includes('recovered'));
     const [cleared] = STORY.filter((event) => event.type === 'cleared');
     expect(has(printed(paper(), { depth: 'brief' }))).toBe(false);
     expect(has(printed(paper(), { depth: 'brief', events: [cleared!] }))).toBe(true);
@@ -86,7 +86,7 @@ describe('the printed story', () => {
   it('is whole with every detail and every sample', () => {
     const lines = printed(paper(), { depth: 'whole' });
     expect(lines.filter((line) => / proof {5}[●○]/.test(line))).toHaveLength(8);
-    for (const words of ['journal run-1.uuid.1.1', 'filed -> investigating', 'holds again', 'why: to tell apart'])
+    for (const words of ['journal run-1.uuid.1.1', 'filed -> investigating', 'recovered', 'why: to tell apart'])
       expect(lines.some((line) => line.includes(words))).toBe(true);
   });
 

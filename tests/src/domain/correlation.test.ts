@@ -130,3 +130,33 @@ function apply(tickets: readonly OpenTicket[], dispatch: ReturnType<typeof corre
     dispatch.clear.filter((c) => c.ticket === open.id).reduce((t, c) => withoutViolations(t, c.violations), open),
   );
 }
+
+describe('a worse fault on a node that has a ticket', () => {
+  const slow: Violation = { ...violation('answers-quick', 'tikv-2'), severity: 'medium', priority: 3 };
+  const slower: Violation = { ...slow, severity: 'high' };
+  const open = ticket(1, 'tikv-2', [slow]);
+  const closed: OpenTicket = { ...open, quiet: true };
+
+  it('passes a rise in severity to the open ticket, once', () => {
+    expect(correlate([open], report(5, [slower])).attach).toEqual([{ ticket: open.id, violations: [slower] }]);
+    expect(correlate([withViolations(open, [slower])], report(6, [slower])).attach).toEqual([]);
+  });
+
+  it.each([
+    ['more severe', reach],
+    ['of higher priority', { ...reach, severity: 'medium', priority: 0 } as const],
+  ])('opens a new ticket after a close, for a symptom that is %s', (_, worse) => {
+    expect(correlate([closed], report(5, [slow, worse]))).toMatchObject({
+      attach: [],
+      open: [{ target: 'tikv-2', violations: [worse] }],
+    });
+  });
+
+  it('moves a symptom whose severity rose from the closed ticket to a new one', () => {
+    expect(correlate([closed], report(5, [slower]))).toEqual({
+      attach: [],
+      open: [{ target: 'tikv-2', violations: [slower] }],
+      clear: [{ ticket: closed.id, violations: [slower] }],
+    });
+  });
+});

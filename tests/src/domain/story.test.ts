@@ -64,6 +64,7 @@ describe('the story of a ticket', () => {
         'interrupted',
         'notBetter',
         'notRun',
+        'reopened',
         'selfCleared',
         'undone',
         'worse',

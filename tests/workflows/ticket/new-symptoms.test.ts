@@ -1,0 +1,151 @@
+import { describe, expect, it } from '@jest/globals';
+import type { Digest } from '../../../src/domain/digest.js';
+import type { Violation } from '../../../src/domain/violation.js';
+import type { TicketNotice } from '../../../workflows/activity-contract.js';
+import { LISTED, MESSAGES, type TicketInput } from '../../../workflows/contract.js';
+import { ATTRIBUTES } from '../../../workflows/ticket-start.js';
+import { withTemporal } from '../../support/temporal.js';
+import { until } from '../../support/until.js';
+import { activityDoubles, belief, noCounts, thought, ticketInput, violation } from '../ticket-double.js';
+import { asked, closeByHand, type Handle, inPhase, moves, status, trail, withTicket } from '../ticket-run.js';
+
+const temporal = withTemporal();
+
+const SLOW: Violation = { ...violation('answers-quick'), severity: 'medium', priority: 3 };
+const DEAD: Violation = { ...violation('store-reachable'), severity: 'high', priority: 0 };
+
+/** A ticket for a slow store. With `escalates`, the reasoner blames the store's worst symptom and asks for a person. */
+function slowStore({ escalates, filing }: { escalates: boolean; filing?: Partial<TicketInput['filing']> }) {
+  const counts = noCounts();
+  const notices: TicketNotice[] = [];
+  const digests: Digest[] = [];
+  const activities = activityDoubles(counts, { ruling: 'needs-approval' });
+  const { lookAtPicture, think } = activities;
+  activities.notify = async (notice) => void notices.push(notice);
+  activities.lookAtPicture = async (input) => ({ ...(await lookAtPicture(input)), broken: [] });
+  activities.think = async (input) => {
+    digests.push(input.digest);
+    if (!escalates) return think(input);
+    const isDead = input.digest.violations.some(({ severity }) => severity === 'high');
+    const cause = belief(isDead ? 'process-dead' : 'link-loss', 'supported', {
+      ids: [1],
+      confidence: isDead ? 0.6 : 0.9,
+    });
+    return { ...thought({ kind: 'escalate', why: 'no automatic fix' }, false), hypotheses: [cause] };
+  };
+  const base = ticketInput({ stabilityMs: 60_000 }, { turns: escalates ? 1 : 10 });
+  const input = { ...base, filing: { ...base.filing, violations: [SLOW], ...filing } };
+  const notified = (kind: string, severity: string) =>
+    until(`a ${severity} ${kind} notice`, async () => notices.find((n) => n.kind === kind && n.severity === severity), {
+      deadlineMs: 10_000,
+    });
+  return { activities, input, counts, notices, digests, notified };
+}
+
+const sight = (ticket: Handle, added: readonly Violation[], cleared: readonly Violation[] = []) =>
+  ticket.signal(MESSAGES.sighting, { at: new Date().toISOString(), added, cleared });
+
+describe('a worse symptom on a waiting ticket', () => {
+  it.each([
+    ['a new symptom', DEAD],
+    ['the same symptom at a higher severity', { ...SLOW, severity: 'high', message: 'much slower' } as const],
+  ])('reopens an escalated ticket that has no turns left: %s', async (_, worse) => {
+    const test = slowStore({ escalates: true });
+    await withTicket(temporal, test, async (ticket) => {
+      await test.notified('escalated', 'medium');
+      await sight(ticket, [worse]);
+      await test.notified('escalated', 'high');
+      expect(await status(ticket)).toMatchObject({
+        severity: 'high',
+        symptom: worse.message,
+        belief: { cause: 'process-dead/tikv-2' },
+      });
+      expect(test.digests.at(-1)?.reopenedAt).toEqual(expect.any(String));
+      expect((await ticket.describe()).typedSearchAttributes.get(ATTRIBUTES.severity)).toBe('high');
+      await closeByHand(ticket);
+    });
+  });
+
+  it('withdraws a proposal that awaits approval, and refuses an answer to it', async () => {
+    const test = slowStore({ escalates: false });
+    await withTicket(temporal, test, async (ticket) => {
+      const { proposal, basisHash } = await asked(ticket);
+      await sight(ticket, [DEAD]);
+      await test.notified('needs-you', 'high');
+      const answer = { proposal: proposal.id, basisHash, answer: 'approve', by: 'ana', note: '' };
+      await expect(ticket.executeUpdate(MESSAGES.decide, { args: [answer] })).rejects.toMatchObject({
+        cause: { type: 'MEDIC_DECIDE_STALE' },
+      });
+      expect(test.counts.acts).toBe(0);
+      await closeByHand(ticket);
+    });
+  });
+
+  it('only raises the severity and notifies when a person has taken the ticket', async () => {
+    const test = slowStore({ escalates: true });
+    await withTicket(temporal, test, async (ticket) => {
+      await inPhase(ticket, 'escalated');
+      await ticket.signal(MESSAGES.take, { by: 'ana', reason: 'mine' });
+      await test.notified('taken', 'medium');
+      await sight(ticket, [DEAD]);
+      await test.notified('escalated', 'high');
+      expect(await status(ticket)).toMatchObject({ phase: 'escalated', taken: { by: 'ana' }, belief: null });
+      expect(test.digests).toHaveLength(1);
+      await closeByHand(ticket);
+    });
+  });
+
+  it('only raises the severity and notifies when the node has had too many tickets', async () => {
+    const test = slowStore({ escalates: true, filing: { flapping: true } });
+    await withTicket(temporal, test, async (ticket) => {
+      await test.notified('escalated', 'medium');
+      await sight(ticket, [DEAD]);
+      await test.notified('escalated', 'high');
+      expect(test.digests).toEqual([]);
+      await closeByHand(ticket);
+    });
+  });
+
+  it('notifies while an approved plan waits for a frozen cluster', async () => {
+    const test = slowStore({ escalates: false });
+    test.activities.judge = activityDoubles(test.counts).judge;
+    test.activities.gate = async () => ({ granted: false, why: 'frozen', reason: 'frozen by ana' });
+    await withTicket(temporal, test, async (ticket) => {
+      await inPhase(ticket, 'remediating');
+      await sight(ticket, [DEAD]);
+      await test.notified('escalated', 'high');
+      await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'enough' });
+      await ticket.result();
+    });
+  });
+
+  it('pages once for a symptom that flaps', async () => {
+    const test = slowStore({ escalates: true });
+    await withTicket(temporal, test, async (ticket) => {
+      await test.notified('escalated', 'medium');
+      await sight(ticket, [DEAD]);
+      await test.notified('escalated', 'high');
+      for (let flap = 0; flap < 3; flap++) {
+        await sight(ticket, [], [DEAD]);
+        await sight(ticket, [DEAD]);
+        await status(ticket);
+      }
+      expect(moves(await trail(ticket))).toEqual(['dispatched', 'escalated', 'reopened', 'escalated']);
+      await closeByHand(ticket);
+      expect(test.notices.filter(({ kind }) => kind === 'escalated')).toHaveLength(2);
+    });
+  });
+
+  it('marks the ticket as recovered in lists when its symptoms clear', async () => {
+    const test = slowStore({ escalates: true });
+    await withTicket(temporal, test, async (ticket) => {
+      await test.notified('escalated', 'medium');
+      await sight(ticket, [], [SLOW]);
+      const row = async () => (await ticket.describe()).memo?.[LISTED.ticket] as { current?: string };
+      await until('the mark', async () => (await row()).current?.startsWith('recovered') || undefined, {
+        deadlineMs: 10_000,
+      });
+      await closeByHand(ticket);
+    });
+  });
+});

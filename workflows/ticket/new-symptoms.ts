@@ -1,0 +1,64 @@
+import { upsertSearchAttributes } from '@temporalio/workflow';
+import type { Limits } from '../../src/domain/limits.js';
+import type { NoticeKind } from '../../src/domain/notification.js';
+import { discardDiagnosis, getNewSymptoms, hasNewSymptoms } from '../../src/domain/reopening.js';
+import { refreshBrief } from '../../src/domain/report.js';
+import type { Ticket } from '../../src/domain/ticket.js';
+import { deskwork } from '../activity-options.js';
+import { ATTRIBUTES } from '../ticket-start.js';
+import { dropProposal } from './pending.js';
+import { recall } from './recall.js';
+import type { TicketRun } from './run.js';
+
+/** Checks whether a ticket has new symptoms and is at a point where its diagnosis can be discarded. */
+export function mustReopen(ticket: Ticket): boolean {
+  if (!hasNewSymptoms(ticket)) return false;
+  const { phase, board } = ticket;
+  return phase === 'escalated' || phase === 'awaiting-approval' || (phase === 'investigating' && board.length > 0);
+}
+
+/**
+ * Investigates again after a new or worse symptom. If a person has taken the ticket, or the node has had too many tickets,
+ * Medic must not act, so it only notifies.
+ */
+export async function reopen(run: TicketRun, allowance: Limits): Promise<void> {
+  const { taken, flapping, turn, pending } = run.ticket;
+  const change = describeNewSymptoms(run.ticket);
+  if (pending) dropProposal(run, { end: 'expired', note: 'withdrawn because of a new symptom' });
+  run.change(discardDiagnosis(run.ticket, run.now(), allowance));
+  upsertSearchAttributes([{ key: ATTRIBUTES.cause, value: null }]);
+  if (taken || (flapping && turn === 0)) {
+    run.change({ brief: refreshBrief(run.ticket) });
+    run.show(change);
+    const owner = taken ? `${taken.by} has taken this ticket` : 'This node has had too many tickets';
+    return notify(run, 'escalated', `has a ${change}\n\n${owner}, so Medic does not investigate or act.`);
+  }
+  run.change({ brief: null });
+  run.move('reopened', change);
+  await notify(run, 'filed', `reopened for a ${change}`);
+  await recall(run);
+}
+
+/**
+ * Creates a notifier for waits that cannot be interrupted, such as the gate before a step. Each call notifies if there are new
+ * symptoms since the previous call. The ticket reopens afterwards, unless it is resolved.
+ */
+export function createSymptomNotifier(run: TicketRun): (kind: NoticeKind) => Promise<void> {
+  const notified = new Set<string>();
+  return async (kind) => {
+    const keys = getNewSymptoms(run.ticket).map(({ fingerprint, severity }) => `${fingerprint} ${severity}`);
+    if (keys.every((key) => notified.has(key))) return;
+    for (const key of keys) notified.add(key);
+    await notify(run, kind, `has a ${describeNewSymptoms(run.ticket)}`);
+  };
+}
+
+function describeNewSymptoms(ticket: Ticket): string {
+  const messages = getNewSymptoms(ticket).map(({ message }) => message);
+  return `new or worse symptom (severity is now ${ticket.severity}): ${messages.join('; ')}`;
+}
+
+const notify = ({ ticket }: TicketRun, kind: NoticeKind, text: string) =>
+  deskwork.notify.executeWithOptions({ summary: `${kind}: new or worse symptom` }, [
+    { ticket: ticket.id, kind, text: `${ticket.id} ${text}`, severity: ticket.severity },
+  ]);
