@@ -32,7 +32,7 @@ export interface Facts {
 }
 
 /** A picture older than this many samples is no basis for a ruling. */
-const MAX_PICTURE_AGE_SAMPLES = 3;
+export const MAX_PICTURE_AGE_SAMPLES = 3;
 
 /** These make people answer, or answer again. */
 const ASKING: readonly RulingKind[] = ['needs-approval', 'unproven'];

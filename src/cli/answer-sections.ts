@@ -1,4 +1,4 @@
-import type { TicketStatus } from '../../workflows/contract.js';
+import type { TicketRow } from '../../workflows/contract.js';
 import { confidenceOf, leading } from '../domain/board.js';
 import type { Section } from '../domain/card.js';
 import { causeName } from '../domain/cause.js';
@@ -6,29 +6,32 @@ import type { Evidence } from '../domain/evidence.js';
 import type { Hypothesis } from '../domain/hypothesis.js';
 import { callBytes } from '../domain/query.js';
 import { tellEvidence } from '../domain/story.js';
+import { type DisruptionCheck, describeDisruption } from '../runtime/disruption-check.js';
 import type { Answer } from '../runtime/question.js';
 import { typedCommand } from './typed-command.js';
 
 export interface Beside {
-  /** Open ones of the same service. */
-  readonly tickets: readonly TicketStatus[];
+  /** Open tickets of the same service; `null` if they could not be listed. */
+  readonly tickets: readonly TicketRow[] | null;
   readonly home: string;
 }
 
 /** An answer as a person reads it: what it comes to, then what it rests on. */
 export function answerSections(answer: Answer, { tickets, home }: Beside): readonly Section[] {
-  const { target, state, broken, board, queries, end } = answer;
-  const about = tickets.filter((ticket) => target === null || ticket.symptom.includes(target));
+  const { target, state, broken, brokenElsewhere, notChecked, quorum, board, queries, end } = answer;
   const open = board.filter((one) => one.status === 'open');
   const sections: readonly Section[] = [
-    ['answer', wordsOf(answer)],
+    ...leadSections(answer),
+    ['tickets', listTickets({ tickets, home })],
     ['state', state.filter((line, at) => at === 0 || (target !== null && line.includes(target)))],
     [
       'broken',
       broken.length > 0
         ? broken.map(({ message }) => message)
-        : [`nothing that Medic checks${target ? ` of ${target}` : ''}`],
+        : [`nothing that Medic checks${target && !quorum ? ` of ${target}` : ''}`],
     ],
+    ['elsewhere', brokenElsewhere.map(({ message }) => message)],
+    ['unknown', notChecked.length > 0 ? [`not checked: ${notChecked.join(', ')}`] : []],
     ['ruled out', listed(board.filter((one) => one.status === 'refuted'))],
     ['possible', open.map((one) => `${causeName(one.cause)}: ${one.because}`)],
     [
@@ -36,9 +39,41 @@ export function answerSections(answer: Answer, { tickets, home }: Beside): reado
       end.kind === 'propose' ? [`${end.proposal.title}. A ticket proposes it; a question changes nothing`] : [],
     ],
     ['queries', newest(queries).map(tellEvidence)],
-    ['tickets', about.map(({ ticket, symptom }) => `${symptom}: ${typedCommand(`show ${ticket}`, home)}`)],
   ];
   return sections.filter(([, lines]) => lines.length > 0);
+}
+
+const NOT_UNDERSTOOD = [
+  'The rules did not understand this question. What follows is only the current health of the service.',
+  'They answer "what is wrong with NODE?" and "is it safe to restart NODE?". For other questions, use `medic ask --reasoner claude`.',
+];
+
+const isUnderstood = ({ intent, reasoner }: Answer): boolean => intent !== 'other' || reasoner !== 'rules';
+
+/** What a reasoner found is the answer only if the question asked for it. */
+function leadSections(answer: Answer): readonly Section[] {
+  const { quorum, reasoner, broken } = answer;
+  if (!quorum && isUnderstood(answer)) return [['answer', wordsOf(answer)]];
+  return [
+    ['answer', quorum ? [describeDisruption(quorum), ...listCaveats(quorum)] : NOT_UNDERSTOOD],
+    reasoner === 'rules' ? ['diagnosis', broken.length > 0 ? wordsOf(answer) : []] : ['model', wordsOf(answer)],
+  ];
+}
+
+function listCaveats({ verdict, isRolling }: DisruptionCheck): readonly string[] {
+  if (verdict !== 'safe') return [];
+  return [
+    'This covers quorum and copies of the data only. Stopping a leader or primary interrupts its writes until it is back or has failed over.',
+    ...(isRolling ? ['Wait for each node to recover, and ask again before the next one.'] : []),
+  ];
+}
+
+function listTickets({ tickets, home }: Beside): readonly string[] {
+  if (tickets === null) return [`unknown: open tickets could not be listed. Try ${typedCommand('tickets', home)}`];
+  return tickets.map(
+    ({ ticket, phase, symptom, current }) =>
+      `${ticket} is open (${phase}): ${current ?? symptom}: ${typedCommand(`show ${ticket}`, home)}`,
+  );
 }
 
 /** The last answer to each. */
@@ -49,7 +84,7 @@ const newest = (queries: readonly Evidence[]): readonly Evidence[] => [
 const listed = (board: readonly Hypothesis[]): readonly string[] =>
   board.length > 0 ? [board.map(({ cause }) => causeName(cause)).join(', ')] : [];
 
-function wordsOf({ target, broken, board, end, reasoner }: Answer): readonly string[] {
+function wordsOf({ target, broken, brokenElsewhere, board, end, reasoner }: Answer): readonly string[] {
   // A model was told to answer by these words.
   if (end.kind === 'escalate' && reasoner !== 'rules') return end.why.split('\n');
   const first = leading(board);
@@ -57,12 +92,18 @@ function wordsOf({ target, broken, board, end, reasoner }: Answer): readonly str
   const cause = known && `${causeName(known.cause)} (${confidenceOf(known).toFixed(2)}): ${known.because}`;
   if (end.kind === 'ask') return [end.question];
   if (cause) return [cause];
-  if (broken.length === 0 && !first) return [`nothing is wrong that Medic can see${target ? ` with ${target}` : ''}`];
+  const elsewhere = brokenElsewhere.length > 0 ? ', but the service has other problems' : '';
+  if (broken.length === 0 && !first)
+    return [`nothing is wrong that Medic can see${target ? ` with ${target}` : ''}${elsewhere}`];
   return end.kind === 'propose' ? [end.proposal.title] : end.why.split('\n');
 }
 
 /** For scripts. */
-export const answerJson = ({ target, state, broken, board, queries, end, reasoner, usd }: Answer) => ({
-  ...{ target, state, broken, board, end, reasoner, usd },
-  queries: queries.map((one) => ({ id: one.id, call: one.call, says: one.failure ?? one.line, seenAt: one.seenAt })),
-});
+export function answerJson(answer: Answer, { tickets }: Pick<Beside, 'tickets'>) {
+  const { target, state, broken, brokenElsewhere, notChecked, quorum, board, queries, end, reasoner, usd } = answer;
+  return {
+    ...{ target, state, broken, board, end, reasoner, usd },
+    ...{ understood: isUnderstood(answer), quorum, brokenElsewhere, notChecked, tickets },
+    queries: queries.map((one) => ({ id: one.id, call: one.call, says: one.failure ?? one.line, seenAt: one.seenAt })),
+  };
+}

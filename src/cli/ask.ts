@@ -1,5 +1,5 @@
-import type { TicketStatus } from '../../workflows/contract.js';
-import { isClosed, type Phase } from '../domain/phases.js';
+import type { TicketRow } from '../../workflows/contract.js';
+import { subjectOf } from '../domain/ids.js';
 import { withInquiry } from '../runtime/inquiry.js';
 import { answerQuestion } from '../runtime/question.js';
 import type { WorkerSettings } from '../runtime/worker/settings.js';
@@ -34,15 +34,15 @@ export async function ask(text: string, options: AskOptions, screen: Screen): Pr
       const subject = subjectMeant(inquiry, { subject: options.subject, text });
       const answer = await answerQuestion(inquiry, { subject, text, by: speaker(undefined) });
       const tickets = await openTicketsOf(session, subject);
-      if (json) printJson(screen, 'answer', { subject, ...answerJson(answer) });
+      if (json) printJson(screen, 'answer', { subject, ...answerJson(answer, { tickets }) });
       else for (const [name, lines] of answerSections(answer, { tickets, home })) printSection(screen, name, lines);
       return EXIT.ok;
     });
   });
 }
 
-/** They may know more, as somebody watched. */
-async function openTicketsOf({ book }: Session, subject: string): Promise<readonly TicketStatus[]> {
-  const known = await book.list().catch(() => []);
-  return known.filter((ticket) => ticket.subject === subject && !isClosed(ticket.phase as Phase));
+/** Returns `null` if the tickets cannot be listed, which is different from there being none. */
+async function openTicketsOf({ book, isSilent }: Session, subject: string): Promise<readonly TicketRow[] | null> {
+  const open = isSilent ? null : await book.listOpen().catch(() => null);
+  return open?.filter(({ ticket }) => subjectOf(ticket) === subject) ?? null;
 }

@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { brokenIn } from '../../activities/health.js';
 import { type Room, roomOf } from '../../activities/room.js';
+import { MAX_PICTURE_AGE_SAMPLES } from '../../activities/ruling.js';
 import type { PictureSeen } from '../../workflows/activity-contract.js';
 import { updateBoard } from '../domain/board.js';
 import type { Digest } from '../domain/digest.js';
@@ -10,7 +11,10 @@ import { instant, type Target, ticketId } from '../domain/ids.js';
 import { MAX_CALLS_PER_LOOK, type NextStep, type Thought } from '../domain/next-step.js';
 import { type Call, callBytes } from '../domain/query.js';
 import type { Violation } from '../domain/violation.js';
+import { later } from '../domain/waits.js';
+import { checkDisruption, type DisruptionCheck, describeDisruption } from './disruption-check.js';
 import type { Inquiry } from './inquiry.js';
+import { classifyQuestion, type Intent } from './question-intent.js';
 import { supposed, targetIn } from './supposed.js';
 
 export interface Question {
@@ -26,6 +30,13 @@ export interface Answer {
   readonly state: readonly string[];
   /** What of it is broken by Medic's own checks. */
   readonly broken: readonly Violation[];
+  /** What is broken on other members. */
+  readonly brokenElsewhere: readonly Violation[];
+  /** Checks whose result is unknown. */
+  readonly notChecked: readonly string[];
+  readonly intent: Intent;
+  /** Set if the question is about taking nodes out of service. No reasoner has a say in it. */
+  readonly quorum: DisruptionCheck | null;
   readonly board: readonly Hypothesis[];
   /** Queries with their answers, in their order. */
   readonly queries: readonly Evidence[];
@@ -61,7 +72,8 @@ const isCleared = ({ broken, board }: Pick<Answer, 'broken' | 'board'>): boolean
   broken.length === 0 && board.length > 0 && board.every(({ status }) => status === 'refuted');
 
 /** A question while it is looked into. */
-interface Asked extends Pick<Answer, 'target' | 'state' | 'broken'> {
+interface Asked
+  extends Pick<Answer, 'target' | 'state' | 'broken' | 'brokenElsewhere' | 'notChecked' | 'intent' | 'quorum'> {
   readonly inquiry: Inquiry;
   readonly question: Question;
   readonly room: Room;
@@ -82,11 +94,22 @@ async function begin(inquiry: Inquiry, question: Question): Promise<Asked> {
   const { subject } = room;
   const picture = await inquiry.lookAtPicture(name);
   const seen: unknown = JSON.parse(await inquiry.evidence.get(picture.evidence.sha256));
+  const intent = classifyQuestion(text);
+  const now = later(picture.evidence.at, picture.evidence.durationMs);
+  const maxPictureAgeMs = MAX_PICTURE_AGE_SAMPLES * room.watch.sampleMs;
+  const quorum =
+    intent === 'disruption' ? checkDisruption(text, { subject, picture: seen, now, maxPictureAgeMs }) : null;
   const target = targetIn(text, subject, seen);
-  const broken = brokenIn(subject, seen, picture.evidence.at).filter((one) => target === null || one.target === target);
-  const about = broken.length > 0 || target === null ? broken : supposed(subject, { text, target, picture: seen });
+  // Whether a node may stop depends on all the others.
+  const isRelevant = (one: Violation) => quorum !== null || target === null || one.target === target;
+  const violations = brokenIn(subject, seen, picture.evidence.at);
+  const broken = violations.filter(isRelevant);
+  const brokenElsewhere = violations.filter((one) => !isRelevant(one));
+  const about =
+    broken.length > 0 || target === null || quorum ? broken : supposed(subject, { text, target, picture: seen });
   return {
     ...{ inquiry, question, room, target, broken, about, picture, state: picture.lines },
+    ...{ intent, quorum, brokenElsewhere, notChecked: picture.unknown },
     ticket: ticketId(name, Math.floor(Date.now() / 1000)),
     pictures: [picture.evidence],
     queries: await askAll(inquiry, name, subject.firstLooks?.(about, seen) ?? []),
@@ -120,7 +143,7 @@ async function goOn(asked: Asked, step: NextStep): Promise<void> {
 }
 
 function digestOf(
-  { ticket, question, about, picture, board, transcript }: Asked,
+  { ticket, question, about, picture, board, transcript, quorum }: Asked,
   { turn, evidence }: { readonly turn: number; readonly evidence: readonly Evidence[] },
 ): Digest {
   const at = instant(Date.now());
@@ -128,7 +151,10 @@ function digestOf(
     ...{ ticket, subject: question.subject, environment: 'asked', turn, at, violations: about, cleared: [] },
     picture: { evidence: picture.evidence.id, lines: picture.lines },
     ...{ expected: picture.expected, others: [], board, evidence, proposals: [], refusals: [] },
-    hints: [{ by: question.by, text: `${question.text} ${ONLY_ASKED}`, at }],
+    hints: [
+      { by: question.by, text: `${question.text} ${ONLY_ASKED}`, at },
+      ...(quorum ? [{ by: 'the quorum check', text: describeDisruption(quorum), at }] : []),
+    ],
     left: { ...LEFT, turns: MOST_TURNS - turn + KEPT_TURNS },
     ...{ agent: 'on-call-triage', transcript },
   };

@@ -5,7 +5,7 @@ import { fingerprint, type Violation } from '../domain/violation.js';
 const WORD = /[\p{L}\p{N}][\p{L}\p{N}._:-]*/gu;
 
 /** As people type it in a sentence. */
-const wordsOf = (text: string): readonly string[] =>
+export const wordsOf = (text: string): readonly string[] =>
   (text.toLowerCase().match(WORD) ?? []).map((word) => word.replace(/[.:]+$/, ''));
 
 /** The member that a text names: `why is TiKV-2 slow?`; `null`: none. */

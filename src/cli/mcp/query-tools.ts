@@ -22,7 +22,7 @@ export const QUERY_TOOLS = [
     name: 'ask',
     title: 'Ask why',
     description:
-      'Looks into a question like `why is tikv-2 slow?` by the rules of Medic: what it is, what it is not, and the queries that this rests on. Takes up to a minute.',
+      'Answers `why is tikv-2 slow?` with a diagnosis and its queries, and `is it safe to restart tikv-1?` with the quorum check. Lists open tickets. Uses the rules of Medic, which understand no other kind of question. Takes up to a minute.',
     input: { subject: Subject, question: z.string().min(1).max(1_000) },
     async run({ subject, question }, { home, configFile, screen }) {
       const { ask } = await import('../ask.js');

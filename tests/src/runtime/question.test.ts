@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Room } from '../../../activities/room.js';
 import { answerSections } from '../../../src/cli/answer-sections.js';
-import { evidenceId } from '../../../src/domain/ids.js';
+import { evidenceId, ticketId } from '../../../src/domain/ids.js';
 import type { Thought } from '../../../src/domain/next-step.js';
 import type { Call } from '../../../src/domain/query.js';
 import { describeEvidence } from '../../../src/evidence/describe.js';
@@ -14,12 +14,12 @@ import type { RedisPicture } from '../../../subjects/redis/picture.js';
 import { REDIS } from '../../../subjects/redis/subject.js';
 import type { TikvPicture } from '../../../subjects/tikv/picture.js';
 import { TIKV } from '../../../subjects/tikv/subject.js';
-import { fact, healthy, justKilled, secondsAgo } from '../../subjects/tikv/pictures.js';
+import { AT, fact, healthy, justKilled, secondsAgo } from '../../subjects/tikv/pictures.js';
 import { answerTo } from '../../subjects/tikv/recorded-ticket.js';
 import { firstAttempt } from '../../support/first-attempt.js';
 
 /** A cluster that stays as it is; the rules are the real ones unless somebody else thinks. */
-function inquiryInto(picture: TikvPicture, think?: Inquiry['think']): Inquiry {
+function inquiryInto(picture: TikvPicture, think?: Inquiry['think'], isFrozen = false): Inquiry {
   const store = createOverlayStore({});
   const hashes = new Map<string, string>();
   let asked = 0;
@@ -44,7 +44,14 @@ function inquiryInto(picture: TikvPicture, think?: Inquiry['think']): Inquiry {
     look: (_, call) => add(call, answerTo(call, picture)),
     async lookAtPicture() {
       const evidence = await add(null, { exit: 0, body: JSON.stringify(picture) });
-      return { run: 'r', evidence, lines: TIKV.summary(picture), broken: [], unknown: [], expected: [] };
+      return {
+        run: 'r',
+        evidence: isFrozen ? { ...evidence, at: AT } : evidence,
+        lines: TIKV.summary(picture),
+        broken: [],
+        unknown: [],
+        expected: [],
+      };
     },
     think: think ?? ((digest) => rules.reason(digest, { body, attempt: firstAttempt() })),
   };
@@ -108,6 +115,41 @@ describe('a question', () => {
     expect((await told('why is tikv-2 slow?', healthy(), think)).answer).toEqual(['A backup runs on its host.']);
     expect(asked).toEqual([expect.stringMatching(/^why is tikv-2 slow\? \(This is a question\./)]);
   });
+});
+
+describe('a question about restarting a node while another store is dead', () => {
+  const ticket = { ticket: ticketId('tikv', 2), phase: 'escalated', symptom: 'tikv-2 is dead', openedAt: AT };
+  const tickets = [{ ...ticket, belief: null, waitsFor: 'a person', pending: null }];
+  const careless: Inquiry['think'] = async () =>
+    ({
+      reasoner: 'claude',
+      hypotheses: [],
+      usage: { usd: 0 },
+      nextStep: { kind: 'escalate', why: 'Go ahead.' },
+    }) as unknown as Thought;
+
+  it.each([
+    ['the rules', undefined],
+    ['a model that says yes', careless],
+  ])('gets the verdict of the quorum check and the open tickets, with %s', async (_, think) => {
+    const question = { subject: 'tikv', text: 'is it safe to restart tikv-1?', by: 'ana' };
+    const answer = await answerQuestion(inquiryInto(justKilled(), think, true), question);
+    expect(answer.quorum).toMatchObject({ verdict: 'unsafe', nodes: ['tikv-1'] });
+    expect(answerSections(answer, { tickets, home: '.medic' }).slice(0, 3)).toMatchObject([
+      ['answer', [expect.stringMatching(/^No, .*tikv-2/)]],
+      [think ? 'model' : 'diagnosis', expect.anything()],
+      ['tickets', [expect.stringContaining('tikv/2')]],
+    ]);
+  });
+});
+
+it('says so when the rules did not understand a question', async () => {
+  const answer = await told('Which store has the most leaders?', justKilled());
+  expect(answer.answer?.[0]).toContain('did not understand');
+});
+
+it('names faults of other nodes in the answer about a healthy one', async () => {
+  expect((await told('is tikv-1 ok?', justKilled())).elsewhere).toContainEqual(expect.stringContaining('tikv-2'));
 });
 
 it('members are known in any case of letters, and what is asked about them by its words', () => {

@@ -1,0 +1,43 @@
+import { wordsOf } from './supposed.js';
+
+/**
+ * What a question asks, as far as its keywords tell.
+ *
+ * - `disruption`: whether nodes can be taken out of service.
+ * - `health`: whether something is wrong, and why.
+ * - `other`: anything else, which only a model can answer.
+ */
+export type Intent = 'disruption' | 'health' | 'other';
+
+const anyOf = (...patterns: readonly string[]): RegExp => new RegExp(`\\b(?:${patterns.join('|')})\\b`, 'i');
+
+const DISRUPTION = anyOf(
+  '(?:restart|reboot|stop|kill|drain|patch|evict|unplug|decommission)(?:s|p?ing|p?ed)?',
+  '(?:upgrad|downgrad|updat|bounc|cycl|remov|replac|terminat|paus|reimag|los)(?:e|es|ing|ed)',
+  '(?:take|takes|taking|taken|bring|bringing|shut|shutting|power|turn|switch|goes|go)\\b.*\\b(?:down|off|offline|out)',
+  'shutdown|poweroff|halt|maintenance|scale[ -]in',
+);
+
+const ASKS_PERMISSION = anyOf(
+  '(?:un)?safe|safely|ready|allowed|risky|survive|tolerate|afford|if|(?:can|could|may|should|shall) (?:i|we)|(?:ok|okay|fine|good) to',
+);
+
+/** "Why did tikv-1 restart?" and "is tikv-1 stopped?" ask for a diagnosis. */
+const ASKS_ABOUT_EVENT =
+  /^\W*(?:why|who|when did|what (?:happened|made|caused)|did|has|have|was|were|is(?! it| \w+ing\b)|are)\b/i;
+
+const ASKS_FOR_NUMBER = anyOf('how (?:many|much|long|often|big|old)', 'most|least|fewest|version');
+
+const HEALTH = anyOf(
+  'why|wrong|happen(?:ed|ing)|going on|matter|cause|explain|check|diagnose|investigate|how (?:is|are)',
+  'ok|okay|all right|alright|fine|well|(?:un)?healthy|health|status|state|up|alive|running|working|responding',
+  'down|dead|died?|broken|slow|stuck|frozen|full|lag(?:ging)?|(?:fail|crash|restart|stop)\\w*',
+  '(?:problem|issue|error|incident|ticket)s?|trouble',
+);
+
+export function classifyQuestion(text: string): Intent {
+  if (DISRUPTION.test(text) && (ASKS_PERMISSION.test(text) || !ASKS_ABOUT_EVENT.test(text))) return 'disruption';
+  if (ASKS_FOR_NUMBER.test(text)) return 'other';
+  const isBareName = wordsOf(text).length === 1 && /\d/.test(text);
+  return isBareName || HEALTH.test(text) ? 'health' : 'other';
+}
