@@ -17,7 +17,7 @@ import { capBudget } from '../runtime/capped-budget.js';
 import { contentFiles, contentWith } from '../runtime/content.js';
 import { type BacktestRow, backtestPolicy, backtestPrompt, type PastTicket } from '../runtime/whatif/backtest.js';
 import { knownRuns } from '../runtime/whatif/known-runs.js';
-import { archivedRecording, type Recording, readRecording, serviceOf } from '../runtime/whatif/recording.js';
+import { archivedRecording, type Recording, readRecording } from '../runtime/whatif/recording.js';
 import type { KnownRuns } from '../runtime/whatif/rejudge.js';
 import { EXIT } from './exit-codes.js';
 import { once } from './once.js';
@@ -157,9 +157,8 @@ function byPrompt({ home, prompt = '', ceiling }: BacktestOptions, session: Sess
     // Conversations that are thought anew are not kept.
     const evidence = createOverlayStore({ below: one.evidence });
     const reasoner = { kind: 'claude' } as const;
-    const subject = serviceOf(one.recording.input);
     const paid = { guard, otherwise, files: await files() };
-    const thinking = await thinkingOf({ reasoner, home, subject, session, evidence, ...paid });
+    const thinking = await thinkingOf({ reasoner, home, recording: one.recording, session, evidence, ...paid });
     const asked = process.env.ANTHROPIC_API_KEY ? thinking.reasoner : nobody(() => 'ANTHROPIC_API_KEY is not set');
     return backtestPrompt(one, { ...thinking, reasoner: asked, evidence });
   };

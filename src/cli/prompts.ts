@@ -1,10 +1,11 @@
 import { resolve } from 'node:path';
-import { subjectOf, type TicketId } from '../domain/ids.js';
+import { MedicError } from '../domain/errors.js';
+import type { TicketId } from '../domain/ids.js';
 import { counted } from '../domain/story.js';
 import { createFileStore } from '../evidence/file-store.js';
 import { archivedThoughts } from '../runtime/recorded-thoughts.js';
 import { type RethinkDeps, type Rethought, rethink } from '../runtime/rethink.js';
-import { archivedRecording, serviceOf } from '../runtime/whatif/recording.js';
+import { archivedRecording } from '../runtime/whatif/recording.js';
 import type { WorkerSettings } from '../runtime/worker/settings.js';
 import { EXIT } from './exit-codes.js';
 import { checkReasoner } from './reasoner.js';
@@ -79,6 +80,6 @@ async function rethinkDeps(
   const evidence = createFileStore({ home: resolve(home) });
   const archived = await session.book.archived(ticket);
   const recording = archived && (await archivedRecording(archived, session.book));
-  const subject = recording ? serviceOf(recording.input) : subjectOf(ticket);
-  return { ...(await thinkingOf({ reasoner, home, subject, session, evidence })), evidence };
+  if (!recording) throw new MedicError('MEDIC_TICKET_UNKNOWN', `${ticket} is not archived with its history`);
+  return { ...(await thinkingOf({ reasoner, home, recording, session, evidence })), evidence };
 }

@@ -1,6 +1,3 @@
-import { existsSync } from 'node:fs';
-import { join, resolve } from 'node:path';
-import { typeOfLab, typeOfSubject } from '../../subjects/list.js';
 import { loadModels } from '../config/models.js';
 import { MedicError } from '../domain/errors.js';
 import type { BudgetPort } from '../domain/reservation.js';
@@ -9,7 +6,8 @@ import type { EvidenceStore } from '../evidence/store.js';
 import type { Reasoner } from '../reasoner/reasoner.js';
 import { createRulesReasoner, rulesSha } from '../reasoner/rules.js';
 import { type ContentFiles, contentFiles } from '../runtime/content.js';
-import { withShipped } from '../runtime/playbooks.js';
+import { rebuildSubject } from '../runtime/recorded-subject.js';
+import type { Recording } from '../runtime/whatif/recording.js';
 import { createLiveClaude, currentPrompt } from '../runtime/worker/claude.js';
 import type { WorkerSettings } from '../runtime/worker/settings.js';
 import { budgetOfHome } from './instance-budget.js';
@@ -18,8 +16,8 @@ import type { Session } from './session.js';
 export interface ThinkingOptions {
   readonly reasoner: WorkerSettings['reasoner'];
   readonly home: string;
-  /** The kind of service whose tickets are thought about. */
-  readonly subject: string;
+  /** The ticket that is replayed. Its deployment decides the hosts and tools in the prompt. */
+  readonly recording: Recording;
   readonly session: Session;
   readonly evidence: EvidenceStore;
   /** Other files than those that this package ships. */
@@ -44,13 +42,12 @@ export interface Thinking {
 /** Rules, or Claude with the prompt of the moment, paid from the budget of the instance that runs on the home. */
 export async function thinkingOf(options: ThinkingOptions): Promise<Thinking> {
   const { reasoner: asked, home, session, evidence, guard = (budget) => budget } = options;
-  const type = typeOfSubject(options.subject);
-  const subject = await withShipped(await type.knowledge(), type.name);
+  const { forRules: subject, forPrompt } = await rebuildSubject(options.recording, evidence);
   const rules = createRulesReasoner(subject);
   const promptSha = rulesSha(subject.rulesVersion);
   if (asked.kind !== 'claude') return { reasoner: rules, promptSha, model: null, tries: 1 };
   const files = { ...contentFiles(), ...options.files };
-  const shared = { files, subject, hosts: await hostsOf(home) };
+  const shared = { files, ...forPrompt };
   const [prompt, models] = await Promise.all([currentPrompt(shared), loadModels(files.modelsFile)]);
   const reasoner = createLiveClaude({
     ...shared,
@@ -73,12 +70,4 @@ function budgetOf({ client, why }: Session, home: string): BudgetPort {
     return { reserve: refuse, settle: refuse };
   }
   return budgetOfHome(home, client).port;
-}
-
-/** Hosts are part of the prompt; the lab of this home has one. */
-async function hostsOf(home: string): Promise<string[]> {
-  const dir = [join(home, 'demo', 'lab'), join(home, 'lab')].find((path) => existsSync(path));
-  if (dir === undefined) return [];
-  const kind = await (await typeOfLab(dir)).lab();
-  return [kind.describe(resolve(dir)).host];
 }

@@ -12,7 +12,7 @@ import { ownSecrets } from '../evidence/own-secrets.js';
 import { contentFiles } from '../runtime/content.js';
 import { workflowBundlePath } from '../runtime/replay.js';
 import { knownRuns } from '../runtime/whatif/known-runs.js';
-import { type Recording, readRecording, serviceOf, thinkerOf } from '../runtime/whatif/recording.js';
+import { type Recording, readRecording, thinkerOf } from '../runtime/whatif/recording.js';
 import { rejudge } from '../runtime/whatif/rejudge.js';
 import { createSandboxes } from '../runtime/whatif/sandbox.js';
 import { type WhatIf, type WhatIfOptions, whatIf } from '../runtime/whatif/what-if.js';
@@ -108,12 +108,17 @@ async function thinkingFor(
   recording: Recording,
   { options: { home, reasoner: asked }, session, evidence }: ThinkingFor,
 ): Promise<WhatIfOptions['thinking']> {
-  const subject = serviceOf(recording.input);
   if (!asked) {
-    const { reasoner } = await thinkingOf({ reasoner: { kind: 'rules' }, home, subject, session, evidence });
+    const { reasoner } = await thinkingOf({ reasoner: { kind: 'rules' }, home, recording, session, evidence });
     return { stands: () => true, reasoner: thinkerOf(recording) === 'rules' ? reasoner : null, tries: 1 };
   }
-  const { reasoner, promptSha, model, tries } = await thinkingOf({ reasoner: asked, home, subject, session, evidence });
+  const { reasoner, promptSha, model, tries } = await thinkingOf({
+    reasoner: asked,
+    home,
+    recording,
+    session,
+    evidence,
+  });
   const stands: WhatIfOptions['thinking']['stands'] = (thought) =>
     asked.kind === 'claude' && thought.promptSha === promptSha && thought.model === model;
   return { stands, reasoner, tries };

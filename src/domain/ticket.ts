@@ -173,6 +173,19 @@ export interface Admission {
   readonly limits: Limits;
   /** The subject's closed list of cause classes. */
   readonly causes: readonly string[];
+  /** Absent in tickets of older versions. */
+  readonly promptInputs?: PromptInputs;
+}
+
+/** The parts of a model's prompt that depend on the deployment. Replays of the ticket build their prompt from them. */
+export interface PromptInputs {
+  readonly hosts: readonly string[];
+  /** The command lines that the model is shown for querying hosts. */
+  readonly hostQueries: readonly string[];
+  readonly tools: readonly string[];
+  readonly playbooks: readonly { readonly name: string; readonly cures: readonly string[] }[];
+  /** The text that follows the built-in description of the service. */
+  readonly extraContext: string;
 }
 
 export function openTicket(filing: Filing, admission: Admission): Ticket {

@@ -6,6 +6,7 @@ import { loadPrompt } from '../../config/prompt.js';
 import type { Agent } from '../../domain/agent.js';
 import type { BudgetPort } from '../../domain/reservation.js';
 import { redact } from '../../domain/text/redact.js';
+import type { PromptInputs } from '../../domain/ticket.js';
 import type { EvidenceStore } from '../../evidence/store.js';
 import { fetchOutside } from '../../host/through-proxy.js';
 import { createChain, type Rest } from '../../reasoner/chain.js';
@@ -22,8 +23,9 @@ export interface LiveClaudeDeps {
   readonly files: Pick<ContentFiles, 'modelsFile' | 'systemPromptFile' | 'agentFile'>;
   readonly subject: Pick<
     Subject<never>,
-    'name' | 'causes' | 'upstream' | 'actions' | 'playbooks' | 'hostLooks' | 'tools' | 'promptContext'
-  >;
+    'name' | 'causes' | 'upstream' | 'actions' | 'hostLooks' | 'tools' | 'promptContext'
+  > &
+    Partial<Pick<PromptInputs, 'playbooks'>>;
   readonly hosts: readonly string[];
   readonly rules: Reasoner;
   /** See `ClaudeDeps`; default: `conversation`. */

@@ -13,7 +13,7 @@ import { createLook } from '../../../activities/look.js';
 import { createMeasure } from '../../../activities/measure.js';
 import { createMemory } from '../../../activities/memory.js';
 import { createPlaybook } from '../../../activities/playbook.js';
-import type { Room, Rooms } from '../../../activities/room.js';
+import { type Room, type Rooms, roomOf } from '../../../activities/room.js';
 import type { RulingDeps } from '../../../activities/ruling.js';
 import { createSample } from '../../../activities/sample.js';
 import { createSettle } from '../../../activities/settle.js';
@@ -54,6 +54,7 @@ import { fetchHistoryText } from '../history.js';
 import { knownNames } from '../known-names.js';
 import type { Outbox } from '../outbox.js';
 import type { Oversight } from './oversight.js';
+import { capturePromptInputs } from './prompt-inputs.js';
 import { selfScope, whyNoRead } from './self-scope.js';
 import type { WorkerSettings } from './settings.js';
 import type { SettingsDiary } from './settings-diary.js';
@@ -118,7 +119,19 @@ export function mainActivities(deps: PartsDeps): MainActivities {
       admission: async (subject) => {
         const [policy, agent] = await Promise.all([policyOf(subject, settings), loadAgent(settings.agentFile)]);
         const type = settings.subjects.find(({ name }) => name === subject)?.type;
-        return { ...(type && { type }), environment: policy.environment, agent: agent.name, limits: agent.limits };
+        const room = roomOf(rooms, subject);
+        const promptInputs = await capturePromptInputs({
+          subject: room.subject,
+          hosts: [...room.hosts.keys()],
+          type: type ?? subject,
+        });
+        return {
+          ...(type && { type }),
+          environment: policy.environment,
+          agent: agent.name,
+          limits: agent.limits,
+          promptInputs,
+        };
       },
       waits: async () => (await deps.medic()).waits,
       history: (workflowId, run) => fetchHistoryText(client, workflowId, run),

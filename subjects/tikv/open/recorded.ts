@@ -9,7 +9,7 @@ export function openRecorded(picture: TikvPicture): OpenSubject<TikvPicture> {
   const silent = { status: null, body: '', failure: 'nothing is asked in a what-if', node: null };
   const endpoints = Object.fromEntries(vitals.pd.map(({ clientUrl }) => [new URL(clientUrl).host, 'pd']));
   return {
-    subject: units ? fleetTikv({ name: TIKV.name, units: () => units, hosts: [] }) : TIKV,
+    subject: units ? fleetTikv({ name: TIKV.name, units: () => units, hosts: units.map(({ host }) => host) }) : TIKV,
     eyes: { observe: async () => picture, http: async () => silent, close: async () => {} },
     hosts: new Map(),
     endpoints: () => endpoints,
