@@ -1,8 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { Context } from '@temporalio/activity';
 import { type Instant, instant } from '../src/domain/ids.js';
-import { advance, type Findings, NOTHING_WATCHED } from '../src/domain/watching.js';
+import { type CheckHistories, type Coverage, trackUnknownChecks } from '../src/domain/unknown-checks.js';
+import { type Check, isWhole } from '../src/domain/violation.js';
+import { advance, brokenNow, type Findings, NOTHING_WATCHED } from '../src/domain/watching.js';
 import { withPriority } from '../src/reasoner/rules/matching.js';
+import { listMissingSources } from '../subjects/coverage.js';
+import type { MissingSource } from '../subjects/protocol.js';
 import type { WatchActivities } from '../workflows/activity-contract.js';
 import type { DeskPort } from '../workflows/contract.js';
 import { cancellation, stopIfCancelled } from './cancellation.js';
@@ -15,9 +19,16 @@ export interface WatchDeps {
   readonly now: () => number;
   /** Of the subjects that are watched here. Absent: all of them, for as long as it takes. */
   readonly share?: WatchShare;
-  /** Told after each sample: for metrics. `unknown`: what could not be judged in it. */
-  readonly onSample: (subject: string, at: Instant, reported: boolean, unknown: readonly string[]) => void;
+  /** Told after each sample: for metrics and `medic status`. */
+  readonly onSample: (subject: string, at: Instant, reported: boolean, gaps: SampleGaps) => void;
   readonly warn: (message: string, fields: Record<string, unknown>) => void;
+}
+
+/** What one sample could not see. */
+export interface SampleGaps {
+  /** Checks that had no result at all. */
+  readonly unknown: readonly string[];
+  readonly coverage: Coverage;
 }
 
 /** What one worker watches, where there are several. */
@@ -38,13 +49,15 @@ const BEAT_MS = 1_000;
  * clean again; what is broken is filed again by the same fingerprint and joins its ticket.
  */
 export function createWatch(deps: WatchDeps): WatchActivities {
+  // Kept across watches, so that a source that stops near the end of one is still known to have worked.
+  const histories = new Map<string, CheckHistories>();
   return {
     async watch({ subject }) {
       const room = roomOf(deps.rooms, subject);
       const stop = beat(BEAT_MS);
       const end = deps.share?.begin(subject);
       try {
-        await watchSubject(deps, room);
+        await watchSubject(deps, room, histories);
       } finally {
         stop();
         end?.();
@@ -53,7 +66,9 @@ export function createWatch(deps: WatchDeps): WatchActivities {
   };
 }
 
-async function watchSubject(deps: WatchDeps, room: Room): Promise<void> {
+async function watchSubject(deps: WatchDeps, room: Room, histories: Map<string, CheckHistories>): Promise<void> {
+  const subject = room.subject.name;
+  const definitions = room.subject.invariants.filter(({ use }) => use === 'files');
   const context = Context.current();
   const tell = createReporter(deps, room.subject);
   let state = NOTHING_WATCHED;
@@ -61,16 +76,39 @@ async function watchSubject(deps: WatchDeps, room: Room): Promise<void> {
     const began = deps.now();
     const picture = await room.eyes.observe('vitals', cancellation());
     await stopIfCancelled();
-    const checks = room.subject.invariants.filter((i) => i.use === 'files').map((i) => i.check(picture));
+    const checks = definitions.map((invariant) => invariant.check(picture));
+    const sources = listMissingSources(room, picture);
     const at = instant(began);
-    const next = advance(state, checks, { subject: room.subject.name, at, ...room.watch });
+    const next = advance(state, checks, { subject, at, ...room.watch });
     state = next.state;
-    const unknown = checks.filter(({ known }) => !known).map(({ invariant }) => invariant);
-    deps.onSample(room.subject.name, at, await tell(next.findings, at), unknown);
-    if (isCalm(next.findings) && deps.share?.isOneTooMany()) return;
+    const unknown = trackUnknownChecks(histories.get(subject) ?? {}, {
+      subject,
+      at,
+      definitions,
+      checks,
+      broken: brokenNow(state),
+      reason: describeFailure(sources),
+    });
+    histories.set(subject, unknown.histories);
+    const findings = { ...next.findings, active: [...next.findings.active, ...unknown.violations] };
+    deps.onSample(subject, at, await tell(findings, at), gapsOf(checks, sources));
+    if (isCalm(findings) && deps.share?.isOneTooMany()) return;
     await context.sleep(Math.max(0, began + room.watch.sampleMs - deps.now()));
   }
 }
+
+function describeFailure(sources: readonly MissingSource[]): string | null {
+  const failed = sources.find(({ unavailable }) => !unavailable);
+  return failed ? `no data from ${failed.name}: ${failed.reason}` : null;
+}
+
+const gapsOf = (checks: readonly Check[], sources: readonly MissingSource[]): SampleGaps => ({
+  unknown: checks.filter(({ known }) => !known).map(({ invariant }) => invariant),
+  coverage: {
+    unknownChecks: checks.filter((check) => !isWhole(check) && !check.unavailable).map(({ invariant }) => invariant),
+    missingSources: sources.map(({ name }) => name),
+  },
+});
 
 /** A watch that ends here begins anew elsewhere, and counts the samples of what is broken from one again. */
 const isCalm = ({ active, suspect }: Findings): boolean => active.length + suspect.length === 0;

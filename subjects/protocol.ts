@@ -66,6 +66,8 @@ export interface Subject<P> {
   readonly tools?: readonly string[];
   /** How the service tells which of its settings are not as shipped. Absent: it does not. */
   readonly shippedSettings?: ShippedSettings;
+  /** Lists the sources that gave no data in this sample, the most important first. */
+  missingSources?(picture: P): readonly MissingSource[];
   /** At most 12 lines for the digest, the trail and the screen. */
   summary(picture: P): readonly string[];
   /**
@@ -90,6 +92,15 @@ export interface Subject<P> {
   hostLooks?(): readonly string[];
   /** What a model must know about this kind of system, beyond the runbook of the agent. */
   readonly promptContext: string;
+}
+
+/** A source of data that could not be read. */
+export interface MissingSource {
+  /** For example `the status port of tikv-2`. */
+  readonly name: string;
+  readonly reason: string;
+  /** Medic has no access to the source, as opposed to a source that failed. */
+  readonly unavailable: boolean;
 }
 
 /** A check, and the words by which people mean it. */
@@ -160,6 +171,13 @@ export interface Invariant<P> {
   readonly use: 'files' | 'evidence';
   /** Only what somebody orders can break it: no repair of anything else did. */
   readonly ordered?: true;
+  /**
+   * Medic can do without this check. If its source has never worked, that is a coverage gap. A check without this flag is a core check,
+   * which opens a ticket whenever it stays unknown.
+   */
+  readonly optional?: true;
+  /** A violation of this check explains why other checks are unknown, so those open no second ticket. Critical violations always do. */
+  readonly explainsUnknown?: true;
   check(picture: P): Check;
 }
 

@@ -1,5 +1,6 @@
 import type { TicketStatus } from '../../workflows/contract.js';
 import type { Instant } from '../domain/ids.js';
+import type { Coverage } from '../domain/unknown-checks.js';
 import { age } from './age.js';
 import type { Table } from './table.js';
 import { typedCommand } from './typed-command.js';
@@ -19,7 +20,8 @@ export interface MedicStatus {
   readonly tickets: { readonly open: number; readonly needSomebody: readonly NeedySummary[]; readonly from: Source };
 }
 
-interface WatchedSubject {
+/** Coverage is present only for subjects that this machine's worker watches. */
+interface WatchedSubject extends Partial<Coverage> {
   readonly name: string;
   readonly lastLook: Instant | null;
   /** Only where several workers are: which one watches it, `null`: none; and since when. */
@@ -53,7 +55,10 @@ export const statusTable = (seen: MedicStatus, asked: Asked): Table => ({
     ...(seen.worker ? [['worker', workerWords(seen.worker)]] : []),
     ...seen.labs.map((lab) => ['lab', labWords(lab)]),
     ...(seen.worker?.answers === false ? [['subjects', 'nothing is watched: no worker answers']] : []),
-    ...seen.subjects.map((subject) => [subject.name, watchWords(subject, asked.now)]),
+    ...seen.subjects.map((subject) => [
+      subject.name,
+      [watchWords(subject, asked.now), ...coverageWords(subject)].join(' · '),
+    ]),
     ...(seen.medic?.isUp ? [['frozen', frozenWords(seen.frozen)]] : []),
     ['tickets', ticketWords(seen.tickets, asked)],
     ...seen.tickets.needSomebody
@@ -89,6 +94,11 @@ function watchWords({ lastLook, by, since }: WatchedSubject, now: number): strin
   const agoMs = now - Date.parse(lastLook);
   return agoMs > UNWATCHED_MS ? `not watched since ${lastLook} (${age(agoMs)})` : `watched, last ${age(agoMs)} ago`;
 }
+
+const coverageWords = ({ unknownChecks = [], missingSources = [] }: WatchedSubject): string[] => [
+  ...(unknownChecks.length > 0 ? [`cannot check: ${unknownChecks.join(', ')}`] : []),
+  ...(missingSources.length > 0 ? [`coverage gaps: ${missingSources.join('; ')}`] : []),
+];
 
 function frozenWords(frozen: MedicStatus['frozen']): string {
   if (frozen === null) return 'not known: no answer in time';

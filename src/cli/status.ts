@@ -43,15 +43,16 @@ async function lookAround(home: string): Promise<MedicStatus> {
   // Without a worker every question about a ticket would wait for its deadline.
   const live = lists ?? (instance && (await askTemporal(instance, home, worker !== null)));
   const { running, desks, watchers } = live ?? NO_LISTS;
+  const subjects = watchers
+    ? subjectsOf(watchers)
+    : Object.entries(worker?.watched ?? {}).map(([name, lastLook]) => ({ name, lastLook }));
   return {
     home: resolve(home),
     medic: holder ? { pid: holder.pid, since: holder.since, isUp: instance !== null } : null,
     temporal: instance && { address: instance.address, ui: instance.uiUrl ?? null, answers: live !== null },
     worker: instance && { answers: worker !== null, busy: worker?.busy ?? null, metrics: metricsOf(instance) },
     labs,
-    subjects: watchers
-      ? subjectsOf(watchers)
-      : Object.entries(worker?.watched ?? {}).map(([name, lastLook]) => ({ name, lastLook })),
+    subjects: subjects.map((subject) => ({ ...subject, ...worker?.coverage?.[subject.name] })),
     frozen: desks && frozenIn(desks),
     tickets: summary(await archiveBook(home).listOpen(running ?? []), running ? 'temporal' : 'archive'),
   };

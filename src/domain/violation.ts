@@ -21,7 +21,7 @@ export const takesPriority = ({ priority }: Violation, others: readonly Violatio
 /** What one look at a picture says about one invariant. */
 export interface Check {
   readonly invariant: string;
-  /** `unknown`: the facts to judge it are missing. It then neither files nor clears anything. */
+  /** `unknown`: the facts to judge it are missing. It then clears nothing, and opens a ticket only if it stays unknown. */
   readonly known: boolean;
   /** The targets for which it does not hold; empty when it holds. */
   readonly broken: readonly Broken[];
@@ -54,6 +54,8 @@ export interface Violation extends Broken {
   readonly since: Instant;
   /** Position of the first diagnosis rule that covers it; 0 is investigated first. Absent if no rule does, as for an alert. */
   readonly priority?: number;
+  /** The check did not fail: it has been unknown for too long. */
+  readonly unknown?: true;
   /** What stands for more than one line can say. A ticket gives it an id of its own and keeps it with its evidence. */
   readonly kept?: Omit<Evidence, 'id'>;
 }

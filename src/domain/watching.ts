@@ -63,6 +63,10 @@ export function advance(
   return { state: next, findings: findingsOf(next, sampling) };
 }
 
+/** Lists what was broken when it was last checked, including violations that are still within their grace period. */
+export const brokenNow = ({ tracks }: WatchState): readonly Violation[] =>
+  Object.values(tracks).flatMap(({ bad, violation }) => (bad > 0 ? [violation] : []));
+
 /** What one sample says anew, and the invariants of which it only repeats what was said before. */
 interface Said {
   readonly checks: readonly Check[];

@@ -54,6 +54,9 @@ async function think<P>({ ruleSet, digest, tools }: Turn<P>): Promise<Pick<Thoug
   const calm = concludeCalm({ digest, checks: ruleSet.invariants, picture });
   if (calm) return { nextStep: calm, hypotheses: [] };
 
+  if (digest.violations.length > 0 && digest.violations.every(({ unknown }) => unknown))
+    return { nextStep: { kind: 'escalate', why: unknownChecksWords(digest) }, hypotheses: [] };
+
   const followed = ruleThatMatches(ruleSet.rules, symptomsOf(digest));
   if (!followed) return { nextStep: { kind: 'escalate', why: noRuleWords(digest) }, hypotheses: [] };
   const suspects = followed.rule.suspects(followed.target, picture);
@@ -71,6 +74,11 @@ async function think<P>({ ruleSet, digest, tools }: Turn<P>): Promise<Pick<Thoug
 /** Violations that have cleared still say where to look when nothing is violated but not everything is known. */
 const symptomsOf = ({ violations, cleared }: Digest): readonly Violation[] =>
   violations.length > 0 ? violations : cleared.map(({ violation }) => violation);
+
+function unknownChecksWords({ violations }: Digest): string {
+  const checks = violations.map(({ invariant }) => invariant).join(', ');
+  return `Medic has no data for ${checks}, so it would miss a failure there. Check the service and Medic's access to it; \`medic doctor\` lists the sources that fail`;
+}
 
 function noRuleWords({ violations, picture }: Digest): string {
   const symptoms = violations.map(({ message }) => message).join('; ') || 'something could not be judged';

@@ -2,6 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer } from 'node:http';
 import type { Registry } from 'prom-client';
 import type { Instant } from '../domain/ids.js';
+import type { Coverage } from '../domain/unknown-checks.js';
 import { type Listening, listen } from './listen.js';
 
 /** `failing` with a reason for a person: what is wrong with this process, not with a subject. */
@@ -13,6 +14,8 @@ export interface WellWorker {
   readonly busy?: string;
   /** When each subject was looked at last; `null`: not yet. */
   readonly watched?: Readonly<Record<string, Instant | null>>;
+  /** What the last sample could not see, for each subject that this worker watches. */
+  readonly coverage?: Readonly<Record<string, Coverage>>;
 }
 
 export interface TelemetryServerOptions {

@@ -2,9 +2,11 @@ import type { Expectation } from '../../src/domain/expectation.js';
 import type { Target } from '../../src/domain/ids.js';
 import type { BasisFact } from '../../src/domain/proposal.js';
 import type { Member, QuorumPicture } from '../../src/policy/quorum-picture.js';
+import { missingOnNodes, missingSource } from '../coverage.js';
 import { LABCTL } from '../processes/labctl.js';
 import { statusWords } from '../processes/status.js';
 import type { Subject } from '../protocol.js';
+import { listMissingRedisSources } from '../redis/picture/sources.js';
 import { REDIS } from '../redis/subject.js';
 import { ACTIONS } from './actions.js';
 import { CAUSES, UPSTREAM } from './causes.js';
@@ -33,6 +35,11 @@ export const RATE_LIMITER: Subject<LimiterPicture> = {
   firstLooks,
   expectations: expectationsOf,
   clients: clientsLine,
+  missingSources: ({ nodes, clients, redis }) => [
+    ...missingSource('the client report', clients),
+    ...missingOnNodes('the status', nodes, ({ status }) => status),
+    ...listMissingRedisSources(redis),
+  ],
   summary: summaryOf,
   describeAnswer: REDIS.describeAnswer,
   maskAnswer: REDIS.maskAnswer,

@@ -8,6 +8,7 @@ import { INVARIANTS } from './invariants.js';
 import { expectationsOf } from './picture/expectations.js';
 import { identityOf } from './picture/identity.js';
 import { quorumPictureOf } from './picture/quorum-picture.js';
+import { listMissingRedisSources } from './picture/sources.js';
 import { summaryOf } from './picture/summary.js';
 import type { RedisPicture } from './picture.js';
 import { parametersOf } from './processes.js';
@@ -39,6 +40,7 @@ export const REDIS: Subject<RedisPicture> = {
   ],
   firstLooks,
   expectations: expectationsOf,
+  missingSources: listMissingRedisSources,
   summary: summaryOf,
   describeAnswer: describeAnswerOf(LABCTL),
   maskAnswer,

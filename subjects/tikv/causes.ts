@@ -38,6 +38,7 @@ export type CauseName =
   | 'stopped-by-request'
   | 'pd-stale'
   | 'pd-quorum-lost'
+  | 'pd-data-lost'
   | 'pd-member-dead'
   | 'peer-link-loss'
   | 'link-slow'
@@ -99,6 +100,12 @@ const pdQuorumLost: CauseClass<Picture> = {
   class: 'pd-quorum-lost',
   title: 'a majority of PD is gone',
   isGone: (picture) => allOf(pdServes(picture), ...majorityRunsIfAsked(picture)),
+};
+
+const pdDataLost: CauseClass<Picture> = {
+  class: 'pd-data-lost',
+  title: 'PD has lost its data and reports another cluster ID',
+  isGone: (picture) => allOf(pdServes(picture), ...picture.vitals.stores.map(({ name }) => pdCallsUp(picture, name))),
 };
 
 const pdMemberDead: CauseClass<Picture> = {
@@ -195,6 +202,7 @@ export const CAUSES: readonly CauseClass<Picture>[] = [
   stoppedByRequest,
   pdStale,
   pdQuorumLost,
+  pdDataLost,
   pdMemberDead,
   peerLinkLoss,
   linkSlow,

@@ -3,6 +3,7 @@ import type { Service } from '../processes/manager.js';
 import type { Invariant, Subject } from '../protocol.js';
 import { TOOL_ROWS } from './command-rows.js';
 import { inTime } from './invariants/in-time.js';
+import { pdClusterId } from './invariants/pd.js';
 import { clientsServed } from './invariants/service.js';
 import type { TikvPicture } from './picture.js';
 import { servicesManager } from './processes.js';
@@ -33,6 +34,7 @@ export function fleetTikv({ name, units, hosts, hasClients = false }: FleetOptio
     name,
     invariants: [
       ...TIKV.invariants.map((one) => inFleet(one, hasClients)),
+      pdClusterId,
       ...(hasClients ? [inTime(clientsServed)] : []),
     ],
     commandRows: [...obstacleRows(units), ...manager.rows, ...TOOL_ROWS],

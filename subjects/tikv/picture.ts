@@ -31,6 +31,8 @@ export interface Vitals {
   readonly pd: readonly PdMember[];
   /** As the PD leader tells it; a gap when no member could ask a leader. */
   readonly leadership: Reading<PdLeadership>;
+  /** Present when PD reports another cluster ID than the one that Medic first saw. */
+  readonly clusterIdChange?: { readonly expected: string; readonly found: string };
   /** One per store of the inventory, then those that only PD knows. */
   readonly stores: readonly Store[];
   readonly regions: Regions;

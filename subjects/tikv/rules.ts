@@ -8,7 +8,7 @@ import { deafMs, isDrained, mostBlamed, serviceOf, slowRiseOf } from './picture/
 import type { TikvPicture } from './picture.js';
 import { fromOutside } from './rules/from-outside.js';
 import { orderSuspects } from './rules/order-suspects.js';
-import { memberSuspects, pdStale } from './rules/pd-suspects.js';
+import { memberSuspects, pdDataLost, pdStale } from './rules/pd-suspects.js';
 import { quorumLost, quorumSuspects } from './rules/quorum-suspects.js';
 import { diskFull } from './rules/serving-suspects.js';
 import { storeSuspects } from './rules/store-suspects.js';
@@ -45,7 +45,10 @@ const storeTrouble: Rule = {
 const pdTrouble: Rule = {
   name: 'pd-trouble',
   matches: (violations) =>
-    targetOf(violations, 'pd-quorum') ?? targetOf(violations, 'pd-leader') ?? targetOf(violations, 'pd-members'),
+    targetOf(violations, 'pd-cluster-id') ??
+    targetOf(violations, 'pd-quorum') ??
+    targetOf(violations, 'pd-leader') ??
+    targetOf(violations, 'pd-members'),
   suspects: (target, picture) => (target === 'pd' ? groupSuspects(picture) : memberSuspects(target, picture)),
 };
 
@@ -140,6 +143,7 @@ function targetOf(violations: readonly Violation[], invariant: string): Target |
 
 /** Without a quorum the members' ends are its reason, not rivals of it. */
 function groupSuspects(picture: TikvPicture): readonly Suspect<TikvPicture>[] {
+  if (picture.vitals.clusterIdChange) return [pdDataLost()];
   const hasQuorum = membersInQuorum(picture).length >= pdMajority(picture).need;
   if (!hasQuorum) return quorumSuspects(picture);
   const deaf = picture.vitals.pd.filter(({ reach }) => reach.known && !doesAnswer(reach.value));

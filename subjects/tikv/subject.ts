@@ -10,6 +10,7 @@ import { expectationsOf } from './picture/expectations.js';
 import { identityOf } from './picture/identity.js';
 import { quorumPictureOf } from './picture/quorum-picture.js';
 import { SHIPPED_SETTINGS } from './picture/shipped-settings.js';
+import { listMissingTikvSources } from './picture/sources.js';
 import { summaryOf } from './picture/summary.js';
 import type { TikvPicture } from './picture.js';
 import { parametersOf } from './processes.js';
@@ -43,6 +44,7 @@ export const TIKV: Subject<TikvPicture> = {
   expectations: expectationsOf,
   clients: clientsLine,
   shippedSettings: SHIPPED_SETTINGS,
+  missingSources: listMissingTikvSources,
   summary: summaryOf,
   describeAnswer: describeAnswerOf(LABCTL),
   condenseAnswer,

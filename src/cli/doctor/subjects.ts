@@ -2,6 +2,7 @@ import type { HostSettings } from '../../../subjects/settings.js';
 import type { FleetSubject } from '../../config/subject.js';
 import type { Finding } from '../../domain/finding.js';
 import { meetDeps, onboardingOf } from '../entrance.js';
+import { coverageFinding } from './coverage.js';
 import { hostFindings } from './hosts.js';
 import { type Reach, secretCheck } from './secrets.js';
 import { sourceFindings } from './source.js';
@@ -35,9 +36,11 @@ const credentialsFinding = (subject: FleetSubject): Promise<Finding> =>
 async function examined(subject: FleetSubject): Promise<readonly Finding[]> {
   const { env } = process;
   const hosts: readonly HostSettings[] = subject.hosts;
-  const found = await Promise.all([
+  const [service, ofHosts] = await Promise.all([
     (await onboardingOf(subject.type)).examine(subject, meetDeps()),
     hostFindings({ name: subject.name, hosts }, { path: env.PATH || '/usr/bin:/bin', env }),
   ]);
-  return found.flat();
+  // A service that cannot be read is already reported, and a second attempt would only wait for the same timeouts.
+  const isReadable = service.some(({ state }) => state === 'ok');
+  return [...service, ...(isReadable ? [await coverageFinding(subject)] : []), ...ofHosts];
 }

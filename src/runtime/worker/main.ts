@@ -6,6 +6,7 @@ import { patrolId, queues, WORKFLOWS } from '../../../workflows/contract.js';
 import { knowledgeFolder } from '../../config/knowledge.js';
 import { measuredDeploys } from '../../config/measured-deploys.js';
 import { inTurns } from '../../domain/in-turns.js';
+import type { Coverage } from '../../domain/unknown-checks.js';
 import { createArchive } from '../../evidence/archive.js';
 import { createFileStore } from '../../evidence/file-store.js';
 import { sharedStoreOf } from '../../evidence/home.js';
@@ -179,12 +180,13 @@ const mainWorker = await Worker.create({
   shutdownForceTime: GRACE_MS + 10_000,
 });
 const heartbeatMs = watchHeartbeatMs(rooms.size);
+const coverage = new Map<string, Coverage>();
 const watchWorker = await Worker.create({
   ...common,
   ...watchSlots(rooms.size),
   maxHeartbeatThrottleInterval: 0.6 * heartbeatMs,
   taskQueue: watch,
-  activities: watchActivities(parts),
+  activities: watchActivities(parts, coverage),
 });
 const server = await startTelemetryServer({
   registry: metrics.registry,
@@ -194,6 +196,7 @@ const server = await startTelemetryServer({
     status: 'ok',
     ...(isTooBusy() && { busy: busyWords(slowdown.worst()) }),
     watched: Object.fromEntries([...rooms.keys()].map((subject) => [subject, metrics.lastObserved(subject)])),
+    coverage: Object.fromEntries([...coverage].filter(([subject]) => share.has(subject))),
   }),
 });
 const lists = await serveLists(settings.home, {

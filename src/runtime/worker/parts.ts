@@ -41,6 +41,7 @@ import { loadAgent } from '../../config/agent.js';
 import { loadMedic, type MedicConfig } from '../../config/medic.js';
 import { readSecret } from '../../config/secret-source.js';
 import { instant } from '../../domain/ids.js';
+import type { Coverage } from '../../domain/unknown-checks.js';
 import type { Archive } from '../../evidence/archive.js';
 import { objectsOf } from '../../evidence/home.js';
 import type { EvidenceStore } from '../../evidence/store.js';
@@ -187,14 +188,18 @@ export function mainActivities(deps: PartsDeps): MainActivities {
   };
 }
 
-export const watchActivities = ({ rooms, desk, share, metrics, oversight, log, now }: PartsDeps): WatchActivities =>
+export const watchActivities = (
+  { rooms, desk, share, metrics, oversight, log, now }: PartsDeps,
+  coverage: Map<string, Coverage>,
+): WatchActivities =>
   createWatch({
     rooms,
     desk,
     share,
     now,
-    onSample: (subject, at, reported, unknown) => {
-      metrics.observed({ subject, at, unknown });
+    onSample: (subject, at, reported, gaps) => {
+      metrics.observed({ subject, at, unknown: gaps.unknown });
+      coverage.set(subject, gaps.coverage);
       oversight.observed(subject);
       if (reported) metrics.reported();
     },

@@ -11,6 +11,7 @@ export const answers: RedisInvariant = {
   name: 'answers',
   title: 'each server and each Sentinel answers',
   use: 'files',
+  explainsUnknown: true,
   check: ({ servers, sentinels }) => checkEach('answers', [...servers, ...sentinels], answerOf),
 };
 
@@ -58,6 +59,7 @@ export const takesClients: RedisInvariant = {
   name: 'takes-clients',
   title: 'new clients can connect',
   use: 'files',
+  explainsUnknown: true,
   check: ({ servers }) =>
     checkEach('takes-clients', servers, (server) => {
       const { name, info, lately } = server;

@@ -9,6 +9,7 @@ export const slotsCovered: Invariant<RedisPicture> = {
   name: 'slots-covered',
   title: 'each slot of a cluster has an owner',
   use: 'files',
+  optional: true,
   check(picture) {
     const { cluster } = picture;
     if (cluster === null) return checkOf('slots-covered', null, HOLDS);

@@ -3,6 +3,7 @@ import { statusWords } from '../../processes/status.js';
 import type { Judged } from '../../protocol.js';
 import { ageWords } from '../../verdicts/age.js';
 import { no, unknown, yes } from '../../verdicts/judged.js';
+import { describeClusterIdChange } from '../picture/cluster-id.js';
 import { doesAnswer, pdNamed, reachOf, storeNamed, timesOf, witnessOf } from '../picture/look-up.js';
 import { isFreshlyUp, pdOpinionOf, youthOfLeader } from '../picture/pd-opinion.js';
 import { isUnchecked, membersInQuorum, memberWords, pdMajority } from '../picture/pd-quorum.js';
@@ -48,6 +49,8 @@ export function heardSinceStart(picture: TikvPicture, name: Target): Judged {
 
 /** A majority of PD sees a quorum and its leader can be read. */
 export function pdServes(picture: TikvPicture): Judged {
+  const changed = describeClusterIdChange(picture);
+  if (changed !== null) return no(changed);
   const { leadership } = picture.vitals;
   const { voters, need } = pdMajority(picture);
   const count = membersInQuorum(picture).length;

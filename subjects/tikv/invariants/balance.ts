@@ -19,9 +19,11 @@ export const storeHasSpace: Invariant<TikvPicture> = {
   name: 'store-has-space',
   title: 'each store has free space',
   use: 'evidence',
+  optional: true,
   check: (picture) =>
     checkEach('store-has-space', picture.vitals.stores, (store) => {
       const opinion = pdOpinionOf(picture, store);
+      if (opinion.kind === 'unlisted') return HOLDS;
       return opinion.kind === 'listed' ? spaceFinding(store.name, opinion.store, picture) : UNKNOWN;
     }),
 };

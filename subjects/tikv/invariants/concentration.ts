@@ -22,6 +22,7 @@ export const leadersSpread: Invariant<TikvPicture> = {
   name: 'leaders-spread',
   title: 'no store leads everything',
   use: 'files',
+  optional: true,
   check: (picture) => checkOf('leaders-spread', 'cluster', spreadFinding(picture)),
 };
 
@@ -30,7 +31,10 @@ function spreadFinding(picture: TikvPicture): Finding {
   const opinions = stores.map((store) => ({ name: store.name, opinion: pdOpinionOf(picture, store) }));
   const listed = opinions.flatMap(({ name, opinion }) => (opinion.kind === 'listed' ? [{ name, opinion }] : []));
   // A PD leader that has just changed counts leaders from nothing.
-  if (listed.length < opinions.length || youthOfLeader(picture, timesOf(picture).regionHeartbeatMs) !== null)
+  if (
+    opinions.some(({ opinion }) => opinion.kind === 'unknown') ||
+    youthOfLeader(picture, timesOf(picture).regionHeartbeatMs) !== null
+  )
     return UNKNOWN;
   const up = listed.filter(({ opinion }) => isFreshlyUp(picture, opinion));
   const leaders = sum(listed.map(({ opinion }) => opinion.store.leaders));

@@ -13,6 +13,7 @@ export const ordersAsShipped: Invariant<TikvPicture> = {
   name: 'orders-as-shipped',
   title: 'PD schedules as it does by itself',
   use: 'files',
+  optional: true,
   ordered: true,
   check: (picture) => {
     const { schedulers, paused, limits } = picture.vitals.scheduling;

@@ -1,6 +1,7 @@
 import { isUnavailable } from '../../../src/domain/reading.js';
 import type { Invariant } from '../../protocol.js';
 import { broken, checkEach, checkOf, type Finding, HOLDS, UNKNOWN } from '../../verdicts/check.js';
+import { describeClusterIdChange } from '../picture/cluster-id.js';
 import { ageIn, doesAnswer, timesOf } from '../picture/look-up.js';
 import { isUnchecked, membersInQuorum, memberWords, pdMajority } from '../picture/pd-quorum.js';
 import { reachWords } from '../picture/words.js';
@@ -12,6 +13,7 @@ export const pdMembers: Invariant<TikvPicture> = {
   name: 'pd-members',
   title: 'each PD answers',
   use: 'files',
+  optional: true,
   check: (picture) =>
     checkEach('pd-members', picture.vitals.pd, (member) =>
       isGroupDown(picture) ? UNKNOWN : memberFinding(member, picture),
@@ -33,6 +35,20 @@ export const pdLeader: Invariant<TikvPicture> = {
   use: 'files',
   check: (picture) => checkOf('pd-leader', 'pd', leaderFinding(picture)),
 };
+
+/** A PD that restarts on empty data directories has a quorum and a leader, but no store can join it. */
+export const pdClusterId: Invariant<TikvPicture> = {
+  name: 'pd-cluster-id',
+  title: 'PD keeps its cluster ID',
+  use: 'files',
+  check: (picture) => checkOf('pd-cluster-id', 'pd', clusterIdFinding(picture)),
+};
+
+function clusterIdFinding(picture: TikvPicture): Finding {
+  if (!picture.vitals.leadership.known) return UNKNOWN;
+  const changed = describeClusterIdChange(picture);
+  return changed === null ? HOLDS : broken('critical', changed);
+}
 
 /** Too few answer for a quorum: then that is the trouble, and the members are named by it, not one by one. */
 function isGroupDown(picture: TikvPicture): boolean {

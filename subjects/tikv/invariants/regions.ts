@@ -27,6 +27,7 @@ export const regionsNoPendingPeer: Invariant<TikvPicture> = {
   name: 'regions-no-pending-peer',
   title: 'no region has a pending peer',
   use: 'files',
+  optional: true,
   check: (picture) => {
     const whole = checkOf('regions-no-pending-peer', null, peerFinding(picture, 'pendingPeer', 'medium'));
     return asOld(onLostStores(picture, whole, 'pendingPeer'), picture.vitals.regions.pendingPeer);
@@ -38,6 +39,7 @@ export const regionsNoDownPeer: Invariant<TikvPicture> = {
   name: 'regions-no-down-peer',
   title: 'no region has a down peer',
   use: 'files',
+  optional: true,
   check: (picture) => {
     const whole = checkOf('regions-no-down-peer', null, peerFinding(picture, 'downPeer', 'high'));
     return asOld(onLostStores(picture, whole, 'downPeer'), picture.vitals.regions.downPeer);

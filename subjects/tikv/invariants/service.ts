@@ -10,6 +10,7 @@ export const probeOk: Invariant<TikvPicture> = {
   name: 'probe-ok',
   title: 'a key of each region can be written and read',
   use: 'files',
+  optional: true,
   check: (picture) => checkOf('probe-ok', null, probeFinding(picture)),
 };
 
@@ -26,6 +27,7 @@ export const clientsServed: Invariant<TikvPicture> = {
   name: 'clients-served',
   title: 'each store serves its clients as usual',
   use: 'files',
+  optional: true,
   check: (picture) => {
     const { clients } = picture.vitals;
     if (!clients?.known) return checkOf('clients-served', null, clients ? findingOfGap(clients, picture) : UNKNOWN);

@@ -16,6 +16,7 @@ export const peersFast: Invariant<TikvPicture> = {
   name: 'peers-fast',
   title: 'no store finds the network to another one slow',
   use: 'evidence',
+  optional: true,
   check: (picture) => {
     const slow = slowLinksIn(picture);
     return checkEach('peers-fast', picture.vitals.stores, ({ name }) => {
@@ -49,6 +50,7 @@ export const storeNotSlow: Invariant<TikvPicture> = {
   name: 'store-not-slow',
   title: 'no store reports itself slow',
   use: 'evidence',
+  optional: true,
   check: (picture) => {
     const { stores } = picture.vitals;
     const check = checkEach('store-not-slow', stores, ({ name }) => {

@@ -17,6 +17,7 @@ export const storeReachable: Invariant<TikvPicture> = {
   name: 'store-reachable',
   title: 'each store answers on its status port',
   use: 'files',
+  optional: true,
   check: (picture) => {
     const isDeaf = ({ reach }: Store) => reach.known && !doesAnswer(reach.value);
     const words = (count: number) => `none of ${count} stores answers on its status port`;
@@ -33,6 +34,7 @@ export const storeServes: Invariant<TikvPicture> = {
   name: 'store-serves',
   title: 'each store takes connections of clients',
   use: 'evidence',
+  optional: true,
   check: (picture) =>
     checkEach('store-serves', picture.vitals.stores, (store): Finding => {
       const { name, clientPort, reach } = store;

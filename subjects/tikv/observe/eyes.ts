@@ -7,7 +7,7 @@ import type { StatusOf } from '../../processes/look.js';
 import type { Service } from '../../processes/manager.js';
 import type { SubjectEyes, Tier } from '../../protocol.js';
 import type { TikvInventory } from '../inventory.js';
-import type { Clients, Placement, Probe, TikvPicture } from '../picture.js';
+import type { Clients, Placement, Probe, TikvPicture, Vitals } from '../picture.js';
 import type { Profile } from '../profiles.js';
 import type { Gentleness } from './gently.js';
 import type { HeldRegions } from './held-regions.js';
@@ -20,6 +20,7 @@ import { doorsTo } from './pd-doors.js';
 import { createPdLook } from './pd-look.js';
 import { askPdForOthers, createMemberLook, lookAtMember, withWitness } from './pd-members.js';
 import type { PdReader } from './pd-readings.js';
+import type { PdMembers } from './pd-schemas.js';
 import { nameStores, type StoreNames } from './pd-stores.js';
 import { placementOf } from './placement.js';
 import { EVERY_PORT_IS_OPEN, type PortMemory } from './port-memory.js';
@@ -29,6 +30,8 @@ import { createTrendWatch } from './trend-watch.js';
 
 export interface TikvEyesOptions {
   readonly inventory: TikvInventory;
+  /** The ID that PD is expected to report. Absent: any. */
+  readonly clusterId?: string;
   readonly profile: Profile;
   /** The word of the hosts on the nodes of these `units`, else on all. `tier`: of the picture that it is for. */
   readonly askHosts: (tier: Tier, signal?: AbortSignal, units?: readonly Service[]) => Promise<StatusOf>;
@@ -117,6 +120,7 @@ export function createTikvEyes(options: TikvEyesOptions): SubjectEyes<TikvPictur
     const seen = {
       pd: members.map((member) => withWitness(member, witnessOf)),
       leadership: leadershipOf(listed, members),
+      ...compareClusterId(options.clusterId, listed),
       stores: storesOf({ inventory, entries, names, ports: met, witnessOf }),
       regions,
       probe: probe.reading(),
@@ -142,6 +146,13 @@ export function createTikvEyes(options: TikvEyesOptions): SubjectEyes<TikvPictur
 
   const http = createHttpDoor({ inventory, pd, requestMs, access });
   return { observe, http, close: async () => slowdown.close() };
+}
+
+function compareClusterId(expected: string | undefined, members: Reading<PdMembers>): Pick<Vitals, 'clusterIdChange'> {
+  const found = factOf(members)?.header?.cluster_id;
+  // A member that is still starting reports 0.
+  if (expected === undefined || found === undefined || found === '0' || found === expected) return {};
+  return { clusterIdChange: { expected, found } };
 }
 
 interface PlacementFacts {

@@ -16,7 +16,11 @@ export interface FleetEyesOptions {
   /** `before`: who was there until now. */
   readonly discover: (before: TikvInventory) => Promise<Reading<Discovered>>;
   /** `ports`: what is known of them, for as long as the cluster is watched. */
-  readonly openEyes: (inventory: TikvInventory, ports: PortMemory) => SubjectEyes<TikvPicture>;
+  readonly openEyes: (
+    inventory: TikvInventory,
+    ports: PortMemory,
+    clusterId: string | null,
+  ) => SubjectEyes<TikvPicture>;
   /** Told of every new inventory. */
   readonly onFound: (found: Found) => Promise<void>;
   /** Told in words why another cluster at the old address is not taken for ours. */
@@ -42,7 +46,7 @@ export function createFleetEyes(options: FleetEyesOptions): FleetEyes {
   const { first, discover, openEyes, onFound, warn, clock, everyMs } = options;
   let found = first;
   const ports = createPortMemory(clock);
-  let eyes = openEyes(found.inventory, ports);
+  let eyes = openEyes(found.inventory, ports, found.clusterId);
   let askedAt = Number.NEGATIVE_INFINITY;
   let last: TikvPicture | null = null;
   let isStrange = found.clusterId === null;
@@ -59,7 +63,7 @@ export function createFleetEyes(options: FleetEyesOptions): FleetEyes {
     if (isSame) return;
     found = { clusterId, inventory };
     const old = eyes;
-    eyes = openEyes(inventory, ports);
+    eyes = openEyes(inventory, ports, clusterId);
     await old.close();
     await onFound(found);
   }

@@ -7,6 +7,7 @@ const member = z.object({ name: z.string().optional(), binary_version: z.string(
 
 /** `/pd/api/v1/members`. A member that was added but never started has no name. */
 export const membersSchema = z.object({
+  header: z.object({ cluster_id: id.optional() }).nullish(),
   members: z.array(member),
   leader: member.nullish(),
   etcd_leader: member.nullish(),

@@ -77,13 +77,14 @@ async function openEyes(
   const { requestMs, sampleMs } = profile.watch;
   const refused = new Set<string>();
   const reached = { hosts, clock: now, timeoutMs: Math.max(sampleMs, LOGIN_MS) };
-  const openOn: FleetEyesOptions['openEyes'] = (inventory, ports) => {
+  const openOn: FleetEyesOptions['openEyes'] = (inventory, ports, clusterId) => {
     const told = () =>
       clients?.reading((address) => inventory.stores.find((one) => one.address === address)?.name ?? null);
     const units = unitsOf(inventory, known);
     const members = units.filter(({ node }) => inventory.pd.some(({ name: member }) => member === node));
     return createTikvEyes({
       inventory,
+      ...(clusterId !== null && { clusterId }),
       profile,
       units,
       askHosts: (tier, signal, services = []) =>

@@ -49,6 +49,7 @@ function storesWord(picture: TikvPicture): string {
 }
 
 function pdWord(picture: TikvPicture): string {
+  if (picture.vitals.clusterIdChange) return 'PD has another cluster ID';
   const { leadership } = picture.vitals;
   const { voters, need } = pdMajority(picture);
   const count = membersInQuorum(picture).length;

@@ -1,7 +1,8 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { assessDead, assessFrozen, assessStopped, type NodeFacts, whileStarting } from '../../processes/assess.js';
 import type { Assessment, Facts, Suspect } from '../../protocol.js';
-import { open, refuted, tooEarly } from '../../verdicts/assessment.js';
+import { open, refuted, supported, tooEarly } from '../../verdicts/assessment.js';
+import { describeClusterIdChange } from '../picture/cluster-id.js';
 import { doesAnswer, pdNamed, timesOf } from '../picture/look-up.js';
 import { youthOfLeader } from '../picture/pd-opinion.js';
 import type { TikvPicture } from '../picture.js';
@@ -34,6 +35,23 @@ function assessStale(facts: TikvFacts): Assessment {
     against: grounds,
   });
 }
+
+/** There is no automatic repair: only a person can tell lost data from a cluster that was replaced on purpose. */
+export const pdDataLost = (): TikvSuspect => ({
+  cause: { class: 'pd-data-lost', target: 'pd' },
+  claim: 'PD has lost its data, or belongs to another cluster',
+  looks: [askPdMembers()],
+  assess(facts) {
+    const grounds = [facts.pictureId, citationOf(facts, askPdMembers())];
+    const changed = describeClusterIdChange(facts.picture);
+    if (changed === null) return open(0.2, 'PD no longer reports another cluster ID');
+    return supported(0.95, `${changed}. ${RECOVERY_ADVICE}`, { for: grounds });
+  },
+});
+
+const RECOVERY_ADVICE =
+  "Do not delete the stores' data. Restore PD's data directory, or run pd-recover with the old cluster ID. " +
+  "If the cluster was replaced on purpose, delete its file in subjects/ under Medic's home and restart Medic";
 
 /** One member is gone while the others serve. */
 export function memberSuspects(member: Target, picture: TikvPicture): readonly TikvSuspect[] {

@@ -56,6 +56,13 @@ describe('medic status', () => {
     });
   });
 
+  it('names unknown checks and coverage gaps', () => {
+    const subjects = [{ ...RUNNING.subjects[0]!, unknownChecks: ['store-up'], missingSources: ['host access'] }];
+    expect(rows({ ...RUNNING, subjects }).tikv).toBe(
+      'watched, last 1 s ago · cannot check: store-up · coverage gaps: host access',
+    );
+  });
+
   it('says what does not answer', () => {
     const worker = { answers: false, busy: null, metrics: 'http://127.0.0.1:9464/metrics' };
     expect(rows({ ...RUNNING, worker, subjects: [], frozen: null })).toMatchObject({

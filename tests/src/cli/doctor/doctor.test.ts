@@ -82,6 +82,7 @@ describe('medic doctor', () => {
       const { found } = await examine(home, '--pd', new URL(pd.members[0]!.clientUrl).host);
       await pd.close();
       expect(found['tikv cluster']).toMatchObject({ state: 'ok', seen: expect.stringContaining('4 stores') });
+      expect(found['tikv coverage']).toMatchObject({ state: 'absent', seen: expect.stringContaining('host access') });
       expect(found.subjects).toBeUndefined();
       const { address } = await refusingServer();
       expect((await examine(home, '--pd', address)).code).toBe(4);

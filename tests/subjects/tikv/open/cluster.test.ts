@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { brokenIn } from '../../../../activities/health.js';
 import { keptIn } from '../../../../src/runtime/worker/subject-memory.js';
 import { openCluster } from '../../../../subjects/tikv/open/cluster.js';
 import type { TikvSettings } from '../../../../subjects/tikv/settings.js';
@@ -55,6 +56,27 @@ describe('a cluster that Medic did not make', () => {
       expect(warnings).toEqual([]);
       await cluster.eyes.close();
       await pd.close();
+    }));
+
+  it('has a critical violation and a diagnosis when PD comes back with another cluster ID', () =>
+    withHome(async (home) => {
+      const pd = await startRecordedPd();
+      const origin = pd.members[0]!.clientUrl;
+      const { eyes, subject } = await openCluster(settings([origin]), depsIn(home));
+      const before = await eyes.observe('vitals');
+      const members = await (await fetch(`${origin}/pd/api/v1/members`)).text();
+      pd.instead.set('/pd/api/v1/members', members.replace(/"cluster_id": \d+/, '"cluster_id": 42'));
+      pd.instead.set('/pd/api/v1/stores', '"[PD:cluster:ErrNotBootstrapped]TiKV cluster not bootstrapped"');
+      const after = await eyes.observe('vitals');
+      await eyes.close();
+      await pd.close();
+      expect(brokenIn(subject, before, before.at)).toEqual([]);
+      const violations = brokenIn(subject, after, after.at);
+      expect(violations).toMatchObject([{ invariant: 'pd-cluster-id', severity: 'critical' }]);
+      const rule = subject.rules.find(({ matches }) => matches(violations) !== null)!;
+      expect(rule.suspects('pd', after).map(({ cause, cure }) => [cause.class, cure])).toEqual([
+        ['pd-data-lost', undefined],
+      ]);
     }));
 
   it('is remembered, so that a PD that is down at the next start is a violation with names', () =>

@@ -1,0 +1,14 @@
+import { missingOnNodes, missingSource } from '../../coverage.js';
+import type { MissingSource } from '../../protocol.js';
+import type { RedisPicture } from '../picture.js';
+
+/** Lists the sources of a Redis that gave no data, the most important first. */
+export function listMissingRedisSources({ servers, sentinels, cluster }: RedisPicture): readonly MissingSource[] {
+  const responding = servers.filter(({ info }) => info.known);
+  return [
+    ...missingOnNodes('INFO', servers, ({ info }) => info),
+    ...missingSource('CLUSTER INFO and CLUSTER NODES', cluster),
+    ...missingOnNodes('SENTINEL MASTERS', sentinels, ({ watched }) => watched),
+    ...missingOnNodes('CONFIG GET', responding, ({ settings }) => settings),
+  ];
+}

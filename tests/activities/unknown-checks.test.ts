@@ -1,0 +1,124 @@
+import { describe, expect, it } from '@jest/globals';
+import { MockActivityEnvironment } from '@temporalio/testing';
+import type { Room } from '../../activities/room.js';
+import { createWatch } from '../../activities/watch.js';
+import { correlate } from '../../src/domain/correlation.js';
+import { NOT_AVAILABLE } from '../../src/domain/evidence.js';
+import { ticketId } from '../../src/domain/ids.js';
+import { gap } from '../../src/domain/reading.js';
+import type { Report } from '../../src/domain/violation.js';
+import type { Subject } from '../../subjects/protocol.js';
+import { RATE_LIMITER } from '../../subjects/rate-limiter/subject.js';
+import { REDIS } from '../../subjects/redis/subject.js';
+import { fleetTikv } from '../../subjects/tikv/fleet.js';
+import type { DeskPort } from '../../workflows/contract.js';
+import * as limiter from '../subjects/rate-limiter/pictures.js';
+import * as redis from '../subjects/redis/pictures.js';
+import { AT, fact, healthy, justKilled, nothing, pdUnreadable, withStore } from '../subjects/tikv/pictures.js';
+
+const TIKV = fleetTikv({ name: 'east', units: () => [], hosts: [] });
+const unavailable = gap(`${NOT_AVAILABLE}it has never answered`, { at: AT, source: 'test' });
+
+const repeat = <P>(picture: P, samples: number): P[] => Array.from({ length: samples }, () => picture);
+
+/** Runs one watch activity for each list of samples, in the same worker, and returns all reports. */
+async function watch<P>(subject: Subject<P>, ...runs: readonly P[][]): Promise<Report[]> {
+  const reports: Report[] = [];
+  let queue: P[] = [];
+  const observe = async () => queue.shift() ?? Promise.reject(new Error('no more samples'));
+  const room = {
+    subject,
+    eyes: { observe },
+    hosts: new Map(),
+    watch: { sampleMs: 0, graceSamples: 3, clearSamples: 6 },
+  };
+  const activities = createWatch({
+    rooms: new Map([[subject.name, room as unknown as Room]]),
+    desk: { report: async (report: Report) => void reports.push(report) } as DeskPort,
+    now: Date.now,
+    onSample: () => {},
+    warn: () => {},
+  });
+  for (const samples of runs) {
+    queue = [...samples];
+    const run = new MockActivityEnvironment().run(() => activities.watch({ subject: subject.name }));
+    await expect(run).rejects.toThrow('no more samples');
+  }
+  return reports;
+}
+
+const unknownChecksIn = (reports: readonly Report[]): string[] => [
+  ...new Set(
+    reports.flatMap(({ active }) => active.filter(({ unknown }) => unknown).map(({ invariant }) => invariant)),
+  ),
+];
+
+const withoutStoreList = (picture = healthy()) =>
+  picture.vitals.stores.reduce((all, { name }) => withStore(all, name, { pd: nothing }), picture);
+
+const withoutMetrics = () =>
+  healthy({ regions: { ...healthy().vitals.regions, pendingPeer: nothing, downPeer: nothing } });
+
+describe('a check that stays unknown', () => {
+  it('opens one ticket if it is a core check, even if it never worked', async () => {
+    const report = (await watch(TIKV, repeat(withoutStoreList(), 60))).at(-1)!;
+    expect(report.active).toMatchObject([{ invariant: 'store-up', unknown: true, severity: 'high' }]);
+    expect(correlate([], report).open).toHaveLength(1);
+  });
+
+  it('opens a ticket if its optional source worked and then stopped', async () => {
+    const reports = await watch(TIKV, [healthy(), ...repeat(withoutMetrics(), 40)]);
+    expect(unknownChecksIn(reports).sort()).toEqual(['regions-no-down-peer', 'regions-no-pending-peer']);
+  });
+
+  it('is counted across two runs of the watch activity', async () => {
+    const reports = await watch(TIKV, [healthy(), ...repeat(withoutMetrics(), 20)], repeat(withoutMetrics(), 20));
+    expect(unknownChecksIn(reports)).toContain('regions-no-down-peer');
+  });
+
+  it('clears only when the check works again', async () => {
+    const blind = (await watch(TIKV, repeat(withoutStoreList(), 30))).at(-1)!;
+    const ticket = { id: ticketId('east', 1), openedAt: AT, target: null, active: blind.active };
+    const afterRestart = await watch(TIKV, [...repeat(withoutStoreList(), 10), ...repeat(healthy(), 6)]);
+    const clearing = afterRestart.filter((report) => correlate([ticket], report).clear.length > 0);
+    expect(clearing).toEqual([afterRestart.at(-1)]);
+  });
+
+  it('is not hidden by a ticket about one store', async () => {
+    const reports = await watch(TIKV, repeat(withoutStoreList(justKilled()), 30));
+    expect(unknownChecksIn(reports)).toEqual(['store-up']);
+  });
+
+  it('opens a ticket for Redis and for the rate limiter too', async () => {
+    const empty = redis.picture([], [redis.sentinel]);
+    expect(unknownChecksIn(await watch(REDIS, repeat(empty, 30)))).toContain('has-primary');
+    const withoutClients = limiter.picture({ clients: nothing });
+    expect(unknownChecksIn(await watch(RATE_LIMITER, repeat(withoutClients, 30)))).toContain('calls-decided');
+  });
+});
+
+describe('no ticket is opened for an unknown check', () => {
+  const stranger = redis.server('redis-1', { set: 'redis-1', reach: unavailable, info: unavailable, before: null });
+
+  it.each([
+    ['during short outages', [...repeat(withoutStoreList(), 18), healthy(), ...repeat(withoutStoreList(), 18)]],
+    ['whose optional source never worked', repeat(withoutMetrics(), 60)],
+    ['of a port that was never reachable', repeat(withStore(healthy(), 'tikv-1', { reach: unavailable }), 60)],
+    ['while PD has no quorum', [healthy(), ...repeat(pdUnreadable(), 60), ...repeat(withoutMetrics(), 12)]],
+    [
+      'of a store that PD no longer lists',
+      [healthy(), ...repeat(withStore(healthy(), 'tikv-1', { pd: fact(null) }), 60)],
+    ],
+  ])('%s', async (_, samples) => {
+    expect(unknownChecksIn(await watch(TIKV, samples))).toEqual([]);
+  });
+
+  it.each([
+    ['while a Redis failover is under way', [redis.dead('redis-0', 10), redis.server('redis-1')]],
+    ['of a Redis address that was never reachable', [redis.server('redis-0'), stranger]],
+  ])('%s', async (_, servers) => {
+    const before = redis.picture([redis.server('redis-0'), redis.server('redis-1')], [redis.sentinel]);
+    const reports = await watch(REDIS, [before, ...repeat(redis.picture(servers, [redis.sentinel]), 60)]);
+    expect(unknownChecksIn(reports)).toEqual([]);
+  });
+});
