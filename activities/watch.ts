@@ -105,7 +105,9 @@ function describeFailure(sources: readonly MissingSource[]): string | null {
 const gapsOf = (checks: readonly Check[], sources: readonly MissingSource[]): SampleGaps => ({
   unknown: checks.filter(({ known }) => !known).map(({ invariant }) => invariant),
   coverage: {
-    unknownChecks: checks.filter((check) => !isWhole(check) && !check.unavailable).map(({ invariant }) => invariant),
+    unknownChecks: checks
+      .filter((check) => !isWhole(check) && !check.unavailable && check.broken.length === 0)
+      .map(({ invariant }) => invariant),
     missingSources: sources.map(({ name }) => name),
   },
 });

@@ -11,7 +11,7 @@ export interface CheckDefinition {
 
 /** What the last sample of a subject could not see. */
 export interface Coverage {
-  /** Checks that lacked a result for at least one target, although Medic has access to their source. */
+  /** Checks that found no violation but lacked a result for at least one target, although Medic has access to their source. */
   readonly unknownChecks: readonly string[];
   /** Names of the sources that gave no data. */
   readonly missingSources: readonly string[];

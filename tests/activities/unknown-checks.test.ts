@@ -5,7 +5,7 @@ import { createWatch } from '../../activities/watch.js';
 import { correlate } from '../../src/domain/correlation.js';
 import { NOT_AVAILABLE } from '../../src/domain/evidence.js';
 import { ticketId } from '../../src/domain/ids.js';
-import { gap } from '../../src/domain/reading.js';
+import { type Gap, gap } from '../../src/domain/reading.js';
 import type { Report } from '../../src/domain/violation.js';
 import type { Subject } from '../../subjects/protocol.js';
 import { RATE_LIMITER } from '../../subjects/rate-limiter/subject.js';
@@ -87,6 +87,12 @@ describe('a check that stays unknown', () => {
   it('is not hidden by a ticket about one store', async () => {
     const reports = await watch(TIKV, repeat(withoutStoreList(justKilled()), 30));
     expect(unknownChecksIn(reports)).toEqual(['store-up']);
+  });
+
+  it('opens a ticket if Redis stops allowing CONFIG GET, but not if it never did', async () => {
+    const withSettings = (settings: Gap) => repeat(redis.picture([redis.server('redis-0', { settings })]), 30);
+    expect(unknownChecksIn(await watch(REDIS, withSettings(nothing)))).toEqual(['takes-writes']);
+    expect(unknownChecksIn(await watch(REDIS, withSettings(unavailable)))).toEqual([]);
   });
 
   it('opens a ticket for Redis and for the rate limiter too', async () => {

@@ -1,4 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
+import { isUnavailable } from '../../../src/domain/reading.js';
 import type { Invariant } from '../../protocol.js';
 import { broken, checkEach, type Finding, HOLDS, UNKNOWN, unknownWithout } from '../../verdicts/check.js';
 import { lastInfo, limitsOf, primariesOf, serversOf } from '../picture/look-up.js';
@@ -68,7 +69,9 @@ export const takesWrites: RedisInvariant = {
     checkEach('takes-writes', servers, (server) => {
       if (!server.info.known) return unknownWithout(server.info);
       const refusal = refusalOf(server);
-      return refusal ? broken('critical', `${server.name} refuses writes: ${refusal.words}`) : HOLDS;
+      if (refusal) return broken('critical', `${server.name} refuses writes: ${refusal.words}`);
+      // Some refusals show only in the settings. Managed services never allow CONFIG GET, and are checked by their error counters.
+      return server.settings.known || isUnavailable(server.settings) ? HOLDS : UNKNOWN;
     }),
 };
 

@@ -1,3 +1,4 @@
+import { NOT_AVAILABLE } from '../../../src/domain/evidence.js';
 import { type Instant, instant } from '../../../src/domain/ids.js';
 import { gap, known, type Reading } from '../../../src/domain/reading.js';
 import { SETTINGS, type SettingChange, type Settings } from '../picture.js';
@@ -21,6 +22,7 @@ export function watchSettings(first: Settings | null, startMs: number): Settings
     ? known(first, { at: instant(startMs), source })
     : gap('not read yet', { at: instant(startMs), source });
   let changes: readonly SettingChange[] = [];
+  let hasWorked = first !== null;
   let readAt = Number.NEGATIVE_INFINITY;
   return {
     settings: () => current,
@@ -33,9 +35,10 @@ export function watchSettings(first: Settings | null, startMs: number): Settings
       const at = instant(atMs);
       const values = replies.flatMap((reply) => (reply.kind === 'value' ? [...pairsIn(reply.value)] : []));
       if (values.length === 0) {
-        current = gap(whyNot(replies), { at, source });
+        current = gap(`${hasWorked ? '' : NOT_AVAILABLE}${whyNot(replies)}`, { at, source });
         return;
       }
+      hasWorked = true;
       const now: Settings = Object.fromEntries(values);
       changes = changesOf(changes, { was: current.known ? current.value : now, now, at });
       current = known(now, { at, source });
