@@ -100,7 +100,9 @@ interface Means {
 }
 
 function argvPart(argv: FlatArgv, { rules, host }: Means): Part {
-  const own = classifyArgv(argv, rules, argv.where.length === 0 ? host : null);
+  const [into, further] = argv.where;
+  const carried = into !== undefined && further === undefined ? { from: host, into } : undefined;
+  const own = classifyArgv({ ...argv, carried }, rules, into === undefined ? host : null);
   const words = [...argv.words, ...argv.words.slice(1).map((word) => inFolder(word, argv.folder))];
   const self = touchesSelf({ ...argv, words }, rules.self, own.kind === 'read' && !descends(argv) ? 'named' : 'below');
   const verdict: CommandClass = self ? { kind: 'self', reason: self } : own;

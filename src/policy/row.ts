@@ -80,6 +80,8 @@ export interface Argv {
   readonly reads: readonly string[];
   /** The folder that its relative paths begin in; absent: nobody knows. */
   readonly folder?: string;
+  /** Set when exactly one carrier (`docker exec`, `ssh`) takes it from the host of the call into a container or to another host. */
+  readonly carried?: { readonly from: string; readonly into: string };
 }
 
 /** A word after unquoting. `dynamic`: an expansion decides it at run time. `multi`: a glob or word splitting may make it several, or none. */

@@ -1,5 +1,5 @@
 import type { ShellCall } from '../../src/domain/query.js';
-import { containerRows } from './containers/rows.js';
+import { CONTINUE, containerRows } from './containers/rows.js';
 import { containersIn, statusOfContainer } from './containers/show.js';
 import { linesOf, type ProcessCommands, type ProcessManager, type Service } from './manager.js';
 
@@ -23,7 +23,7 @@ export function createContainers({ services, programs }: ContainersOptions): Pro
       log: on(`${engine} logs --tail 20 ${name}`),
       start: on(`${engine} start ${name}`),
       // Paused by the engine, or stopped by a signal: each needs its own way back, and the other one does nothing.
-      resume: on(`${engine} unpause ${name} || ${engine} kill --signal=CONT ${name}`),
+      resume: on(`${engine} unpause ${name} || ${engine} ${continueArguments(name)}`),
       stop: on(`${engine} stop ${name}`),
     };
   };
@@ -57,6 +57,13 @@ export function createContainers({ services, programs }: ContainersOptions): Pro
     rows: containerRows(services),
   };
 }
+
+/**
+ * Returns the engine arguments that send SIGCONT to the main process, from inside the container. `docker kill` and `podman kill` would
+ * mark the container as stopped by its user whatever the signal, which disables its restart policy. Many images have `kill` only as a
+ * shell built-in.
+ */
+export const continueArguments = (name: string): string => `exec ${name} sh -c '${CONTINUE}'`;
 
 /** Not the whole of it: that has the environment, where secrets may stand. */
 const SHOWN =

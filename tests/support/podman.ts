@@ -27,7 +27,7 @@ export interface OwnPodman {
   readonly path: string;
   podman(...args: string[]): string;
   /** Starts a container that sees the programs of this machine. `places`: more that it sees, as `podman run --volume` takes it. */
-  run(name: string, places: readonly string[], command: readonly string[]): void;
+  run(name: string, places: readonly string[], command: readonly string[], options?: readonly string[]): void;
   /** Ends and removes all its containers. */
   end(): void;
 }
@@ -52,10 +52,10 @@ export function ownPodman(folder: string): OwnPodman {
   return {
     path,
     podman,
-    run(name, places, command) {
+    run(name, places, command, options = []) {
       const sees = [...['/usr', '/bin', '/lib', '/lib64'].map((place) => `${place}:${place}:ro`), ...places];
       const volumes = sees.flatMap((place) => ['--volume', place]);
-      podman('run', '--detach', '--interactive', '--name', name, ...volumes, 'empty', ...command);
+      podman('run', '--detach', '--interactive', '--name', name, ...options, ...volumes, 'empty', ...command);
     },
     end: () => void podman('rm', '--all', '--force', '--time', '0'),
   };

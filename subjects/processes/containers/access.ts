@@ -1,5 +1,9 @@
-import { engineOf } from '../containers.js';
+import { continueArguments, engineOf } from '../containers.js';
 import { type Access, lineAfter, type Services } from '../manager.js';
+
+/** Returns the engine arguments that sudo has to allow. */
+const getRepairs = (services: readonly string[]): readonly string[] =>
+  services.flatMap((name) => [`start ${name}`, `unpause ${name}`, continueArguments(name)]);
 
 export function askEngine(host: Services): string {
   const { services, sudo, containers } = host;
@@ -8,18 +12,18 @@ export function askEngine(host: Services): string {
     (name) =>
       `echo "container ${name} $(${engine} inspect --type container --format '{{.State.Status}}' ${name} 2>/dev/null)"`,
   );
-  const starts = services.map(
-    (name) => `sudo -n -l ${containers} start ${name} >/dev/null 2>&1 && echo 'start ${name}'`,
+  const repairs = getRepairs(services).map(
+    (repair, at) => `sudo -n -l ${containers} ${repair} >/dev/null 2>&1 && echo 'allowed ${at}'`,
   );
   const known = ['echo "user $(id -un)"', `echo "version $(${containers} --version 2>/dev/null)"`, ...states];
-  return [...known, ...(sudo ? starts : []), 'true'].join('; ');
+  return [...known, ...(sudo ? repairs : []), 'true'].join('; ');
 }
 
 export function readEngine({ services, sudo, containers }: Services, output: string): Access {
   const version = lineAfter(output, 'version ');
   const states = services.map((name) => ({ name, state: lineAfter(output, `container ${name} `) }));
   const missing = states.filter(({ state }) => state === null).map(({ name }) => name);
-  const kept = sudo ? services.find((name) => !output.includes(`start ${name}\n`)) : undefined;
+  const kept = sudo ? getRepairs(services).find((_, at) => !output.includes(`allowed ${at}\n`)) : undefined;
   const seen = [
     `as ${lineAfter(output, 'user ') ?? 'somebody'}`,
     version ?? `no ${containers}`,
@@ -32,7 +36,6 @@ export function readEngine({ services, sudo, containers }: Services, output: str
       : 'are they of this user';
     return { seen, advice: `is ${missing.join(', ')} the name of a container there, and ${right}?` };
   }
-  const advice =
-    kept === undefined ? null : `let the user run \`${containers} start ${kept}\` by sudo without a password`;
+  const advice = kept === undefined ? null : `let the user run \`${containers} ${kept}\` by sudo without a password`;
   return { seen, advice };
 }

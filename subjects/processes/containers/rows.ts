@@ -22,8 +22,19 @@ export const containerRows = (services: () => readonly Service[]): readonly Comm
           ? classifyEngine(words.slice(2), on(host))
           : null,
     },
+    {
+      program: 'kill',
+      classify: ({ words, carried }) => {
+        if (!carried || words.map(({ text }) => text).join(' ') !== CONTINUE) return null;
+        const service = on(carried.from).find(({ name }) => name === carried.into);
+        return service ? bringsBack(service.node) : null;
+      },
+    },
   ];
 };
+
+/** Resumes the main process when it runs inside a container. */
+export const CONTINUE = 'kill -CONT 1';
 
 const ENGINES: readonly string[] = ['docker', 'podman'];
 
@@ -32,10 +43,12 @@ function classifyEngine(words: readonly Word[], services: readonly Service[]): C
   const [engine, ...texts] = words.map(({ text }) => text);
   const named = services.filter((service) => service.engine === engine && texts.includes(service.name));
   const [service] = named;
+  if (service && texts.join('\n') === ['exec', service.name, 'sh', '-c', CONTINUE].join('\n'))
+    return bringsBack(service.node);
   if (!service || !CHANGES.test(texts[0] ?? '')) return null;
   const verb = texts.slice(0, -1).join(' ');
   if (named.length === 1 && texts.at(-1) === service.name) {
-    if (/^(start|unpause|kill --signal=CONT)$/.test(verb)) return bringsBack(service.node);
+    if (/^(start|unpause)$/.test(verb)) return bringsBack(service.node);
     if (/^(stop|restart)$/.test(verb)) return stops(service.node);
   }
   const nodes = named.map(({ node }) => node);

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
@@ -10,6 +10,7 @@ import type { HostSettings } from '../../../subjects/settings.js';
 import { servicesManager } from '../../../subjects/tikv/processes.js';
 import { LIFE, lifeOf, logOf } from '../../support/life-of-a-process.js';
 import { describeContainers, type OwnPodman, ownPodman } from '../../support/podman.js';
+import { until } from '../../support/until.js';
 
 /** Docker has no engine here: it gets the same commands, and Podman answers to its name. */
 describeContainers('containers', () => {
@@ -26,9 +27,10 @@ describeContainers('containers', () => {
     return { manager: servicesManager(() => [service]), host, node: service.node, dir: join(folder, engine) };
   };
 
+  const serve = `trap 'exit 0' TERM; echo serving; while :; do sleep 0.1; done`;
+
   beforeAll(() => {
     own = ownPodman(folder);
-    const serve = `trap 'exit 0' TERM; echo serving; while :; do sleep 0.1; done`;
     for (const name of Object.values(names))
       own.run(name, ['/bin/bash:/tikv-server:ro'], ['/tikv-server', '-c', serve]);
   }, 120_000);
@@ -55,6 +57,27 @@ describeContainers('containers', () => {
       '"Status":"running"',
     );
   }, 60_000);
+
+  it('are still restarted by the engine after a resume from SIGSTOP', async () => {
+    const name = 'tikv-20162';
+    own.run(name, ['/bin/bash:/tikv-server:ro'], ['/tikv-server', '-c', serve], ['--restart=always']);
+    const inspect = (field: string) => own.podman('inspect', '--format', `{{.${field}}}`, name).trim();
+    const service: Service = { node: 'kv-1:20162', host: 'kv-1', name, sudo: false, engine: 'podman' };
+    const { command } = servicesManager(() => [service]).commands(service.node)!.resume;
+    const pid = Number(inspect('State.Pid'));
+    const isStopped = () => /^State:\tT/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'));
+
+    process.kill(pid, 'SIGSTOP');
+    await until('the process to stop', () => isStopped() || undefined);
+    expect(await life('podman').host.run({ command, timeoutMs: 30_000 })).toMatchObject({ exitCode: 0 });
+    expect(isStopped()).toBe(false);
+
+    process.kill(pid, 'SIGKILL');
+    await until('the engine to restart the container', () => inspect('RestartCount') === '1' || undefined, {
+      deadlineMs: 20_000,
+      seen: () => inspect('State.Status'),
+    });
+  }, 90_000);
 
   it('are found by doctor, which says what is wrong with a name', async () => {
     const look = (host: HostSettings) => hostFindings({ name: 'prod', hosts: [host] }, { path: own.path, env: {} });

@@ -46,6 +46,12 @@ describe('what an engine of containers does to a node', () => {
     'podman rm --force tikv-20160',
     'docker start tikv-20160',
     'podman kill tikv-20160',
+    'podman kill --signal=CONT tikv-20160',
+    'sudo -n podman kill --signal=CONT tikv-20160',
+    "podman exec other sh -c 'kill -CONT 1'",
+    "podman exec tikv-20160 sh -c 'kill -TERM 1'",
+    "sudo -n podman exec tikv-20160 sh -c 'kill -CONT 1; rm /data/LOCK'",
+    'kill -CONT 1',
     'sudo -u tidb podman start tikv-20160',
     'podman start "tikv-$PORT"',
   ])('is of unknown reach for anything else: %s', (command) => {
