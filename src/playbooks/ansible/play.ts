@@ -2,6 +2,7 @@ import { posix, relative, sep } from 'node:path';
 import { parseDocument } from 'yaml';
 import { type ErrorCode, MedicError } from '../../domain/errors.js';
 import { classify } from '../../policy/classify.js';
+import { findForbiddenLookup, getShortName, isAllowedLookup, leavesFolder } from './lookups.js';
 import type { Project } from './project.js';
 
 /** One task that a play can come to. */
@@ -29,6 +30,7 @@ interface Place {
 export function readPlay(path: string, project: Project): readonly Task[] {
   const reader = new PlayReader(project);
   reader.plays(relative(project.folder, path).split(sep).join('/'));
+  reader.checkLookups();
   return reader.tasks;
 }
 
@@ -48,20 +50,6 @@ const KEYWORDS = new Set(
   when`.split(/\s+/),
 );
 
-/** Others run programs on this machine, ask other hosts, or show its environment. */
-const LOOKUPS = [
-  'file',
-  'template',
-  'vars',
-  'varnames',
-  'items',
-  'dict',
-  'list',
-  'sequence',
-  'fileglob',
-  'first_found',
-];
-
 class PlayReader {
   readonly tasks: Task[] = [];
   readonly #project: Project;
@@ -78,6 +66,14 @@ class PlayReader {
       const imported = named(play, ['import_playbook']);
       if (imported) this.plays(this.#beside({ file }, imported.value));
       else this.#play(play, { file });
+    }
+  }
+
+  /** Checks every file of the folder, because Ansible also loads variables and templates that no task names. */
+  checkLookups(): void {
+    for (const [file, content] of this.#project.files) {
+      const lookup = content.includes(0) ? null : findForbiddenLookup(content.toString('utf8'));
+      if (lookup) this.#refuse({ file }, `it looks something up on the machine of Medic (${lookup})`);
     }
   }
 
@@ -104,7 +100,7 @@ class PlayReader {
     const files = named(task, INCLUDED_TASKS);
     if (files) return this.#taskFile(this.#beside(at, fileOf(files.value), 'tasks'), at);
     const role = named(task, INCLUDED_ROLES);
-    if (role) return this.#role(roleNameOf(fieldsOf(role.value)), at);
+    if (role) return this.#role(roleNameOf(fieldsOf(role.value)), at, fieldsOf(role.value));
     const used = moduleOf(task);
     if (!used) return this.#refuse(at, `${name} names no module`);
     this.#judge(used, { task, at, name });
@@ -121,7 +117,7 @@ class PlayReader {
         `${name} has \`check_mode: ${String(of.check_mode)}\`, so it could not be tried without a change`,
       );
     if (of.async !== undefined) this.#refuse(at, `${name} goes on after its end (\`async\`)`);
-    const loop = Object.keys(of).find((key) => key.startsWith('with_') && !LOOKUPS.includes(key.slice(5)));
+    const loop = Object.keys(of).find((key) => key.startsWith('with_') && !isAllowedLookup(key.slice(5)));
     if (loop) this.#refuse(at, `${name} looks something up on the machine of Medic (\`${loop}\`)`);
   }
 
@@ -132,7 +128,7 @@ class PlayReader {
     if (module === 'reboot') this.#refuse(at, `${name} takes the whole host away`);
     const given = { ...fieldsOf(task.args), ...fieldsOf(args) };
     const source = String(given.src ?? given.file ?? given.dir ?? '');
-    if (READS_HERE.includes(module) && !isTrue(given.remote_src) && /^[/~]|^\.\.\/|\/\.\.\//.test(source))
+    if (READS_HERE.includes(module) && !isTrue(given.remote_src) && leavesFolder(source))
       this.#refuse(at, `${name} reads ${source}, which does not lie in ${this.#project.folder}`);
     if (!COMMANDS.includes(module)) return;
     const command = typeof args === 'string' ? args : String(given.cmd ?? listOf(given.argv).join(' '));
@@ -140,9 +136,12 @@ class PlayReader {
     if (found.worst.kind === 'forbidden') this.#refuse(at, `${name}: ${found.worst.reason}`, 'MEDIC_POLICY_FORBIDDEN');
   }
 
-  #role(name: unknown, at: Place): void {
+  #role(name: unknown, at: Place, options: Fields = {}): void {
     const role = `roles/${this.#fixed(at, name)}`;
-    const files = ['tasks', 'handlers'].flatMap((part) => this.#existing(`${role}/${part}/main`));
+    const files = ['tasks', 'handlers'].flatMap((part) => {
+      const entry = this.#fixed(at, options[`${part}_from`] ?? 'main').replace(/\.ya?ml$/, '');
+      return this.#existing(posix.join(role, part, entry));
+    });
     if (files.length === 0)
       this.#refuse(
         at,
@@ -180,9 +179,6 @@ class PlayReader {
   #parse(file: string): unknown {
     const text = this.#project.files.get(file)?.toString('utf8');
     if (text === undefined) return this.#refuse({ file }, 'there is no such file');
-    const [, lookup] = /\b(?:lookup|query|q)\(\s*['"](?:ansible\.builtin\.)?([\w.]+)['"]/.exec(text) ?? [];
-    if (lookup && !LOOKUPS.includes(lookup))
-      this.#refuse({ file }, `it looks something up on the machine of Medic (\`${lookup}\`)`);
     // Ansible's own tags are text.
     const document = parseDocument(text, { logLevel: 'silent' });
     const [error] = document.errors;
@@ -204,20 +200,17 @@ interface Used {
   readonly args: unknown;
 }
 
-/** `ansible.builtin.copy`, `ansible.legacy.copy` and `copy` are one. */
-const short = (name: string): string => name.replace(/^ansible\.(builtin|legacy)\./, '');
-
 function moduleOf(task: Fields): Used | null {
   if (typeof task.action === 'string') {
     const [name = '', ...args] = task.action.split(' ');
-    return { module: short(name), args: args.join(' ') };
+    return { module: getShortName(name), args: args.join(' ') };
   }
   const key = Object.keys(task).find((name) => !KEYWORDS.has(name) && !name.startsWith('with_'));
-  return key === undefined ? null : { module: short(key), args: task[key] };
+  return key === undefined ? null : { module: getShortName(key), args: task[key] };
 }
 
 function named(of: Fields, names: readonly string[]): { readonly value: unknown } | null {
-  const key = Object.keys(of).find((name) => names.includes(short(name)));
+  const key = Object.keys(of).find((name) => names.includes(getShortName(name)));
   return key === undefined ? null : { value: of[key] };
 }
 

@@ -8,6 +8,8 @@ export interface Project {
   readonly folder: string;
   /** By their path from the folder, with `/`. */
   readonly files: ReadonlyMap<string, Buffer>;
+  /** The files that are executable and start with `#!`. Ansible runs an inventory only if it is one of these. */
+  readonly scripts: ReadonlySet<string>;
   readonly sha256: string;
 }
 
@@ -19,6 +21,7 @@ const SKIPPED = /^(\.git|\.github|\.venv|node_modules|__pycache__)$/;
 /** Reads the whole folder. Throws `MEDIC_CONFIG_UNREADABLE` for one that is too large, or that has a link in it. */
 export async function readProject(folder: string): Promise<Project> {
   const files = new Map<string, Buffer>();
+  const scripts = new Set<string>();
   let bytes = 0;
   const refuse = (why: string): never => {
     throw new MedicError('MEDIC_CONFIG_UNREADABLE', `${folder}  ${why}`);
@@ -37,17 +40,24 @@ export async function readProject(folder: string): Promise<Project> {
           refuse(
             `it has more than ${MOST_FILES} files or ${MOST_BYTES / 1024 ** 2} MiB: give the play a folder of its own`,
           );
-        files.set(relative(folder, path).split(sep).join('/'), await readFile(path));
+        const file = relative(folder, path).split(sep).join('/');
+        const content = await readFile(path);
+        files.set(file, content);
+        if (isScript(found.mode, content)) scripts.add(file);
       }
     }
   };
   await read(folder);
-  return { folder, files, sha256: hashOf(files) };
+  return { folder, files, scripts, sha256: hashOf(files, scripts) };
 }
 
-function hashOf(files: ReadonlyMap<string, Buffer>): string {
+const isScript = (mode: number, content: Buffer): boolean =>
+  (mode & 0o100) !== 0 && content.toString('latin1', 0, 2) === '#!';
+
+function hashOf(files: ReadonlyMap<string, Buffer>, scripts: ReadonlySet<string>): string {
   const hash = createHash('sha256');
   for (const [name, content] of files)
     hash.update(`${JSON.stringify(name)} ${createHash('sha256').update(content).digest('hex')}\n`);
+  for (const name of scripts) hash.update(`executable ${JSON.stringify(name)}\n`);
   return hash.digest('hex');
 }

@@ -6,6 +6,7 @@ import type { HostSettings } from '../../../subjects/settings.js';
 import { quote } from '../../host/quote.js';
 import { inventoryOf } from './inventory.js';
 import type { Project } from './project.js';
+import { REQUIRE_HOST_PLUGIN } from './require-host.js';
 import { settingsWithin } from './settings.js';
 
 /** A play that lies ready to run, apart from the files that people edit. */
@@ -47,9 +48,10 @@ export async function makeReady(
   const made = new Map<string, string | Buffer>([
     ...project.files,
     ['ansible.cfg', settings],
+    [REQUIRE_HOST_PLUGIN.path, REQUIRE_HOST_PLUGIN.source],
     ...(own ? [] : [['medic-hosts.yaml', inventoryOf(hosts)] as const]),
   ]);
-  const place = await keep(made, folder);
+  const place = await keep(made, project.scripts, folder);
   const file = relative(project.folder, play).split(sep).join(posix.sep);
   return {
     command: (host, variables) =>
@@ -63,16 +65,21 @@ export async function makeReady(
 }
 
 /** Whole or not at all, whoever else keeps the same at the same time. */
-async function keep(files: ReadonlyMap<string, string | Buffer>, folder: string): Promise<string> {
+async function keep(
+  files: ReadonlyMap<string, string | Buffer>,
+  scripts: ReadonlySet<string>,
+  folder: string,
+): Promise<string> {
   const hash = createHash('sha256');
-  for (const [name, content] of files) hash.update(`${JSON.stringify(name)} ${content.length}\n`).update(content);
+  for (const [name, content] of files)
+    hash.update(`${JSON.stringify(name)} ${content.length} ${scripts.has(name)}\n`).update(content);
   const place = join(folder, hash.digest('hex').slice(0, 16));
   if (existsSync(place)) return place;
   await mkdir(folder, { recursive: true, mode: 0o700 });
   const fresh = await mkdtemp(join(folder, 'new-'));
   for (const [name, content] of files) {
     await mkdir(dirname(join(fresh, name)), { recursive: true });
-    await writeFile(join(fresh, name), content);
+    await writeFile(join(fresh, name), content, { mode: scripts.has(name) ? 0o777 : 0o666 });
   }
   await rename(fresh, place).catch(() => rm(fresh, { recursive: true, force: true }));
   return place;

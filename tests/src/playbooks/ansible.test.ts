@@ -1,9 +1,10 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { collect } from '../../../src/host/collect.js';
 import type { Host } from '../../../src/host/host.js';
 import { provideAnsible } from '../../../src/playbooks/ansible/program.js';
+import { readProject } from '../../../src/playbooks/ansible/project.js';
 import { asTrial, makeReady } from '../../../src/playbooks/ansible/workshop.js';
 import { loadPlaybook } from '../../../src/playbooks/load.js';
 import { ansibleSearch, hereWith } from '../../../src/runtime/playbooks.js';
@@ -62,4 +63,36 @@ describe('a play, by a real Ansible', () => {
       ),
     120_000,
   );
+
+  /** Returns the exit codes of the trial and of the real run on kv-1. */
+  const getExitCodes = (files: Readonly<Record<string, string>>) =>
+    withFiles(files, async (folder) => {
+      if (files.inventory?.startsWith('#!')) chmodSync(join(folder, 'inventory'), 0o755);
+      const play = { play: join(folder, 'site.yml'), project: await readProject(folder) };
+      const command = (await makeReady(play, { folder: join(folder, 'cache'), hosts: HOSTS })).command('kv-1', {});
+      const run = async (text: string) =>
+        (await collect(here, { command: text, timeoutMs: 60_000, maxBytes: 100_000 })).outcome.exitCode;
+      return [await run(asTrial(command)), await run(command)];
+    });
+  const playOn = (hosts: string) => `- {hosts: ${hosts}, gather_facts: false, tasks: [debug: {}]}\n`;
+
+  it.each([
+    ['its group does not exist', {}],
+    ['the host is in another group', { inventory: '[pd_servers]\nkv-1\n[tikv_servers]\nkv-2\n' }],
+  ])(
+    'fails when %s',
+    async (_, files) => {
+      expect(await getExitCodes({ 'site.yml': playOn('tikv_servers'), ...files })).toEqual([1, 1]);
+    },
+    120_000,
+  );
+
+  it('succeeds when one of several plays matches the host', async () => {
+    expect(await getExitCodes({ 'site.yml': playOn('pd_servers') + playOn('all') })).toEqual([0, 0]);
+  }, 120_000);
+
+  it('finds its host through an inventory script', async () => {
+    const inventory = `#!/bin/sh\necho '{"tikv_servers": ["kv-1"], "_meta": {"hostvars": {}}}'\n`;
+    expect(await getExitCodes({ 'site.yml': playOn('tikv_servers'), inventory })).toEqual([0, 0]);
+  }, 120_000);
 });

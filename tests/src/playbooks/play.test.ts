@@ -65,3 +65,70 @@ describe('the tasks of a play', () => {
     expect(await read({ 'site.yml': playOf(task) })).toEqual([{ name: 'n', module: 'copy' }]);
   });
 });
+
+describe('lookups in the folder of a play', () => {
+  const debug = (expression: string) => `- debug:\n    msg: >-\n      {{ ${expression} }}\n`;
+  const PIPE = "{{ lookup('pipe', 'id') }}";
+  const REFUSED = { code: 'MEDIC_CONFIG_INVALID' };
+
+  it.each([
+    "lookup('pipe', 'id')",
+    'query("pipe", "id")',
+    "q ( 'lines', 'id')",
+    "lookup('ansible.builtin.pipe', 'id')",
+    "lookup('ansible.legacy.env', 'HOME')",
+    "lookup('community.general.dig', 'kv-1')",
+    "lookup('vars', lookup('pipe', 'id'))",
+    "lookup(plugin, 'id')",
+    "lookup('file' if safe else 'pipe', 'id')",
+    "lookup('template', '/srv/other.j2')",
+  ])('are refused after an allowed one: %s', async (expression) => {
+    const tasks = debug("lookup('vars', 'a')") + debug(expression);
+    await expect(read({ 'site.yml': playOf(tasks) })).rejects.toMatchObject(REFUSED);
+  });
+
+  it.each([
+    ['a condition', '- {debug: {}, when: "lookup(plugin, 1)"}'],
+    ['escaped quotes', '- debug: {msg: "{{ lookup(\\"pipe\\", \\"id\\") }}"}'],
+    ['doubled quotes', "- debug: {msg: '{{ lookup(''pipe'', ''id'') }}'}"],
+    ['a fully qualified loop', '- {debug: {}, with_ansible.builtin.lines: id}'],
+  ])('are refused in %s', async (_, task) => {
+    await expect(read({ 'site.yml': playOf(task) })).rejects.toMatchObject(REFUSED);
+  });
+
+  it.each([
+    ['vars/main.yml', `a: "${PIPE}"`],
+    ['group_vars/all', `a: "${PIPE}"`],
+    ['host_vars/kv-1.json', JSON.stringify({ a: '{{ lookup("pipe", "id") }}' })],
+    ['roles/r/defaults/main.yml', `a: "${PIPE}"`],
+    ['templates/a.conf.j2', "{% for line in q('lines', 'id') %}{{ line }}{% endfor %}"],
+    ['templates/a.yml', `# ${PIPE}\na: 1`],
+    ['templates/b.yml.j2', 'a: {{ lookup(plugin) }}'],
+    ['inventory', `kv-1 a="${PIPE}"`],
+  ])('are refused in %s', async (file, text) => {
+    await expect(read({ 'site.yml': playOf('- debug: {}'), [file]: text })).rejects.toMatchObject({
+      ...REFUSED,
+      message: expect.stringContaining(file),
+    });
+  });
+
+  it('are refused in the tasks that `tasks_from` names', async () => {
+    const files = {
+      'site.yml': playOf('- include_role: {name: r, tasks_from: other}'),
+      'roles/r/tasks/main.yml': '- debug: {}',
+      'roles/r/tasks/other.yml': '- {debug: {}, with_lines: id}',
+    };
+    await expect(read(files)).rejects.toMatchObject(REFUSED);
+  });
+
+  it('are accepted when they only read variables and files of the folder', async () => {
+    const tasks = [
+      debug("lookup('ansible.builtin.file', 'a.txt') ~ q('vars', 'a') ~ a | json_query('b')"),
+      '- debug: {msg: "{{ lookup(\\"vars\\", \\"a\\") }}"}\n',
+      '- {name: run a query (slow), debug: {}, with_nested: [[1], [2]]}\n',
+      '- {debug: {}, with_ansible.builtin.items: [1]}',
+    ];
+    const script = "rows = query(sql)\nlookup('name')\n";
+    expect(await read({ 'site.yml': playOf(tasks.join('')), 'files/report.py': script })).toHaveLength(4);
+  });
+});

@@ -1,0 +1,86 @@
+import { isPair, isScalar, parseAllDocuments, visit } from 'yaml';
+
+/** Lookups that read files on Medic's machine. They are allowed for files in the folder of the play. */
+const FILE_LOOKUPS = ['file', 'template', 'fileglob', 'first_found'];
+
+/** Lookups that only rearrange variables. Any other can run a program on Medic's machine, contact a host or reveal the environment. */
+const DATA_LOOKUPS = [
+  'dict',
+  'indexed_items',
+  'items',
+  'list',
+  'nested',
+  'sequence',
+  'subelements',
+  'together',
+  'varnames',
+  'vars',
+];
+
+/** Keys whose values Ansible evaluates as Jinja expressions without braces. */
+const EXPRESSION_KEYS = ['when', 'changed_when', 'failed_when', 'break_when', 'until', 'that', 'var'];
+
+/** A call, with its plugin name and first argument where they are string literals. */
+const CALL = /(?<![\w.])(?:lookup|query|q)\s*\(\s*(?:['"]([\w.]+)['"]\s*(?:\)|,\s*(?:['"]([^'"]*))?))?/g;
+
+/** The start of a call whose quotes are escaped for YAML. Such a call is checked in the parsed value instead. */
+const YAML_ESCAPED_ARGUMENT = /\(\s*(\\"|'')/g;
+
+/** A Jinja expression or statement. It skips string literals, which may contain closing braces. */
+const JINJA = /\{[{%](?:'[^'\n]*'|"[^"\n]*"|[^'"])*?[}%]\}|\{[{%].*?[}%]\}/gs;
+
+/** Removes the collection from the name of a built-in module or plugin: `ansible.builtin.copy` and `copy` are the same. */
+export const getShortName = (name: string): string => name.replace(/^ansible\.(builtin|legacy)\./, '');
+
+export const isAllowedLookup = (plugin: string): boolean =>
+  [...FILE_LOOKUPS, ...DATA_LOOKUPS].includes(getShortName(plugin));
+
+export const leavesFolder = (path: string): boolean => /^[/~]|^\.\.\/|\/\.\.\//.test(path);
+
+/**
+ * Finds the first lookup in a file that must not run before approval. Ansible evaluates lookups on the controller, in check mode too.
+ * Any file can be loaded as variables or as a template, so the text is read both ways.
+ *
+ * @returns The lookup as it should appear in the refusal, or `null` if there is none.
+ */
+export function findForbiddenLookup(text: string): string | null {
+  if (!/\b(lookup|query|q)\s*\(/.test(text)) return null;
+  const values = getYamlStrings(text);
+  const calls = [
+    ...findCalls(getJinja(values === null ? text : text.replace(YAML_ESCAPED_ARGUMENT, ' '))),
+    ...(values ?? []).flatMap(({ value, isExpression }) => findCalls(isExpression ? value : getJinja(value))),
+  ];
+  for (const { plugin, path } of calls) {
+    if (plugin === undefined) return 'a lookup whose plugin is chosen at run time';
+    if (!isAllowedLookup(plugin)) return `\`${plugin}\``;
+    if (FILE_LOOKUPS.includes(getShortName(plugin)) && leavesFolder(path)) return `\`${plugin}\` of ${path}`;
+  }
+  return null;
+}
+
+const getJinja = (text: string): string => (text.match(JINJA) ?? []).join('\n');
+
+const findCalls = (code: string) => [...code.matchAll(CALL)].map(([, plugin, path = '']) => ({ plugin, path }));
+
+interface YamlString {
+  readonly value: string;
+  readonly isExpression: boolean;
+}
+
+/** Returns every string in a YAML or JSON text, or `null` if the text is neither. */
+function getYamlStrings(text: string): readonly YamlString[] | null {
+  const documents = parseAllDocuments(text, { logLevel: 'silent', uniqueKeys: false });
+  if (documents.some(({ errors }) => errors.length > 0)) return null;
+  const strings: YamlString[] = [];
+  for (const document of documents)
+    visit(document, {
+      Scalar(_, { value }, ancestors) {
+        if (typeof value !== 'string') return;
+        const key = ancestors.findLast(isPair)?.key;
+        const isExpression = isScalar(key) && EXPRESSION_KEYS.includes(String(key.value));
+        // Modules also take their arguments in one string: `debug: var=...`.
+        strings.push({ value, isExpression: isExpression || /(^|\s)(var|that)=/.test(value) });
+      },
+    });
+  return strings;
+}
