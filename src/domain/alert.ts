@@ -1,4 +1,5 @@
 import type { Instant, Target } from './ids.js';
+import { isOwnAlert, OWN_ALERT_REASON } from './own-notification.js';
 import { fingerprint, type Severity, type Violation } from './violation.js';
 
 /** One alert of a monitoring system that is not ours. */
@@ -54,7 +55,9 @@ export function sortAlerts(alerts: readonly Alert[], nodes: NodesOf): SortedAler
   for (const alert of alerts) {
     const subject = subjectFor(alert, nodes);
     const why =
-      subject === null ? `no subject here is meant; there are ${[...nodes.keys()].join(', ')}` : tooSlight(alert);
+      subject === null
+        ? `no subject here is meant; there are ${[...nodes.keys()].join(', ')}`
+        : getReasonToIgnore(alert);
     if (subject === null || why !== null) {
       ignored.push({ alert: nameOf(alert), why: why ?? '' });
       continue;
@@ -86,9 +89,12 @@ function subjectFor({ labels }: Alert, nodes: NodesOf): string | null {
 const severityOf = ({ labels: { severity, level } }: Alert): Severity =>
   SEVERITIES[(severity ?? level ?? '').toLowerCase()] ?? 'medium';
 
-/** What informs only files no ticket; that it is over is heard all the same. */
-const tooSlight = (alert: Alert): string | null =>
-  alert.status === 'firing' && severityOf(alert) === 'info' ? 'its severity only informs' : null;
+/** Returns why a firing alert opens no ticket, or `null`. A resolved alert is always passed on, so that it can clear an earlier one. */
+function getReasonToIgnore(alert: Alert): string | null {
+  if (alert.status === 'resolved') return null;
+  if (isOwnAlert(alert.text)) return OWN_ALERT_REASON;
+  return severityOf(alert) === 'info' ? 'its severity only informs' : null;
+}
 
 const nameOf = ({ labels }: Alert): string => labels.alertname ?? 'unnamed';
 

@@ -1,4 +1,5 @@
 import type { Notification } from '../domain/notification.js';
+import { PAGE_MARKER } from '../domain/own-notification.js';
 import type { Severity } from '../domain/violation.js';
 
 const SUMMARY_CHARACTERS = 1_024;
@@ -36,7 +37,7 @@ export function pagerDutyBody(notification: Notification, routingKey: string): s
     ...common,
     event_action: 'trigger',
     payload: {
-      summary: title.slice(0, SUMMARY_CHARACTERS),
+      summary: `${PAGE_MARKER} ${title}`.slice(0, SUMMARY_CHARACTERS),
       source: 'medic',
       severity: SEVERITIES[severity],
       timestamp: at,

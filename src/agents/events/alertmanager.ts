@@ -4,6 +4,7 @@ import type { Alert } from '../../domain/alert.js';
 import { canonical } from '../../domain/canonical.js';
 import type { Event } from '../../domain/event.js';
 import { instant } from '../../domain/ids.js';
+import { isOwnAlert, OWN_ALERT_REASON } from '../../domain/own-notification.js';
 import { type Known, withoutSecrets } from '../../domain/text/clean.js';
 import { jsonOf } from '../../domain/text/json.js';
 import { oneLine } from '../../domain/text/plain-text.js';
@@ -73,7 +74,8 @@ export const eventOf = ({ labels, text }: Alert): Event => ({
 });
 
 /** What it is to an agent that examines what it is given: one that is over is nothing to do. */
-export const alertSeen = (alert: Alert): Seen =>
-  alert.status === 'resolved'
-    ? { quiet: `the alert ${alert.labels.alertname} is over` }
-    : { event: eventOf(alert), about: `alertmanager ${alert.key}` };
+export function alertSeen(alert: Alert): Seen {
+  if (alert.status === 'resolved') return { quiet: `the alert ${alert.labels.alertname} is over` };
+  if (isOwnAlert(alert.text)) return { quiet: OWN_ALERT_REASON };
+  return { event: eventOf(alert), about: `alertmanager ${alert.key}` };
+}

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import type { Alert } from '../../domain/alert.js';
 import { instant } from '../../domain/ids.js';
+import { isOwnAlert, OWN_ALERT_REASON } from '../../domain/own-notification.js';
 import { oneLine } from '../../domain/text/plain-text.js';
 import type { Seen } from './seen.js';
 
@@ -20,7 +21,7 @@ const Message = z.object({
   }),
 });
 
-/** Medic's own notifications come back as incidents. */
+/** The `dedup_key` of Medic's pages. It is returned only by services that create incidents without alerts. */
 const OWN = /^medic\//;
 const OPENED = ['incident.triggered', 'incident.reopened', 'incident.unacknowledged'];
 
@@ -31,6 +32,7 @@ export function readPagerduty(json: unknown): { readonly seen: Seen; readonly al
   const { event_type: kind, occurred_at: at, data } = read.data.event;
   if (OWN.test(data.incident_key ?? '')) return { seen: { quiet: 'Medic itself told PagerDuty' }, alert: null };
   const isOver = kind === 'incident.resolved';
+  if (!isOver && isOwnAlert(data.title)) return { seen: { quiet: OWN_ALERT_REASON }, alert: null };
   if (!isOver && !OPENED.includes(kind)) return { seen: { quiet: `${kind} asks for nothing` }, alert: null };
   const service = data.service?.summary ?? '';
   const title = oneLine(data.title, 200);

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import * as z from 'zod';
+import { isOwnAlert, OWN_ALERT_REASON } from '../../domain/own-notification.js';
 import { jsonOf } from '../../domain/text/json.js';
 import { formatOf } from '../formats.js';
 import type { Material } from '../material.js';
@@ -19,12 +20,18 @@ const Alerts = z.object({ receiver: z.string(), alerts: z.array(z.unknown()) });
 function readAlerts(text: string, json: unknown): readonly Seen[] | null {
   if (!Alerts.safeParse(json).success) return null;
   const read = readWebhook(text, { known: [] });
+  if (!read.ok) return [{ quiet: read.why }];
   // That one is over is news to whoever cares for the service.
-  return read.ok ? read.alerts.map((alert) => ({ event: eventOf(alert), about: alert.key })) : [{ quiet: read.why }];
+  return read.alerts.map((alert) =>
+    isOwnAlert(alert.text) ? { quiet: OWN_ALERT_REASON } : { event: eventOf(alert), about: alert.key },
+  );
 }
+
+const OwnWebhook = z.object({ apiVersion: z.literal('medic/v1'), kind: z.literal('notification') });
 
 /** What somebody handed in. The same text again is about the same. */
 export function fileSeen(file: Material): Seen {
+  if (OwnWebhook.safeParse(jsonOf(file.text)).success) return { quiet: OWN_ALERT_REASON };
   const kind = formatOf(file) ?? 'unknown';
   const about = createHash('sha256').update(file.text).digest('hex');
   return { event: { from: 'file', kind, fields: { name: file.name }, title: file.name }, about: `file ${about}` };

@@ -101,7 +101,7 @@ describe('a request to', () => {
       dedup_key: 'medic/tikv/7',
       event_action: 'trigger',
       payload: {
-        summary: told.title,
+        summary: `[Medic] ${told.title}`,
         source: 'medic',
         severity: 'error',
         timestamp: told.at,

@@ -2,10 +2,13 @@ import { readFileSync } from 'node:fs';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { readWebhook } from '../../../../src/agents/events/alertmanager.js';
 import type { Agent } from '../../../../src/domain/agent.js';
-import type { Alert } from '../../../../src/domain/alert.js';
+import { type Alert, sortAlerts } from '../../../../src/domain/alert.js';
 import type { DeployRule } from '../../../../src/domain/deploy-rule.js';
 import type { Trigger } from '../../../../src/domain/event.js';
-import type { TicketId } from '../../../../src/domain/ids.js';
+import { instant, type TicketId } from '../../../../src/domain/ids.js';
+import type { Notification } from '../../../../src/domain/notification.js';
+import { pagerDutyBody } from '../../../../src/notify/pagerduty.js';
+import { webhookBody } from '../../../../src/notify/webhook.js';
 import { loadAgents } from '../../../../src/runtime/agents.js';
 import type { Asked } from '../../../../src/runtime/errand.js';
 import { keepBuilds } from '../../../../src/runtime/worker/builds.js';
@@ -13,6 +16,19 @@ import { alertsOfServices, createRouting } from '../../../../src/runtime/worker/
 import type { Memory } from '../../../../subjects/type.js';
 
 const webhook = (name: string) => readFileSync(`tests/fixtures/agents/webhooks/${name}.json`, 'utf8');
+
+const ALERTS_ABOUT_MEDIC = readFileSync('docs/alerts.yaml', 'utf8').match(/(?<=- alert: )\w+/g) ?? [];
+
+const NOTIFICATION: Notification = {
+  event: 'run-1.7',
+  kind: 'escalated',
+  at: instant(0),
+  ticket: 'tikv/7' as TicketId,
+  severity: 'high',
+  title: 'tikv/7 needs a person: tikv-2 is down',
+  text: 'tikv-2 is down',
+  next: 'medic show tikv/7',
+};
 
 let started: Asked[] = [];
 let reported: Alert[] = [];
@@ -139,6 +155,38 @@ describe('what the intake is sent', () => {
       because: 'Medic itself told PagerDuty',
     });
     expect([started, reported]).toEqual([[], []]);
+  });
+
+  const incidentTitled = (title: string) => {
+    const { event } = JSON.parse(webhook('pagerduty-triggered'));
+    // PagerDuty gives no incident key to an incident that was created from an alert.
+    const text = JSON.stringify({ event: { ...event, data: { ...event.data, incident_key: null, title } } });
+    return route({ from: 'pagerduty', name: 'incident', text });
+  };
+
+  it('ignores the incident that PagerDuty creates from a page of Medic', async () => {
+    await incidentTitled(JSON.parse(pagerDutyBody(NOTIFICATION, 'key')).payload.summary);
+    expect([started, reported]).toEqual([[], []]);
+  });
+
+  it('ignores a webhook notification of Medic that is forwarded as a file', async () => {
+    await route({ from: 'file', name: 'hook.json', text: webhookBody(NOTIFICATION) });
+    expect(started).toEqual([]);
+  });
+
+  it.each(ALERTS_ABOUT_MEDIC)('ignores the shipped alert %s, from Alertmanager or through PagerDuty', async (name) => {
+    const alert: Alert = { key: 'k', status: 'firing', labels: { alertname: name }, text: name, since: instant(0) };
+    await incidentTitled(`[FIRING:1] ${name} (warning)`);
+    await route({ from: 'alertmanager', name: 'alert.json', text: JSON.stringify(alert) });
+    expect([started, reported]).toEqual([[], []]);
+    const subjects = new Map([['tikv', () => null]]);
+    expect(sortAlerts([alert], subjects)).toMatchObject({ reports: [], ignored: [{ alert: name }] });
+    expect(sortAlerts([{ ...alert, status: 'resolved' }], subjects).reports).toHaveLength(1);
+  });
+
+  it('takes an incident that only mentions Medic', async () => {
+    await incidentTitled('Medic portal: MedicalRecords writes time out');
+    expect(reported).toHaveLength(1);
   });
 });
 
