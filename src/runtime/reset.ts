@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { type Client, WorkflowNotFoundError } from '@temporalio/client';
 import { defaultPayloadConverter } from '@temporalio/common';
-import { temporal } from '@temporalio/proto';
+import proto from '@temporalio/proto';
 import { deskId, type Hint, MESSAGES, type Reopened, type TicketStatus } from '../../workflows/contract.js';
 import { MedicError } from '../domain/errors.js';
 import { subjectOf, ticketWorkflowId } from '../domain/ids.js';
@@ -9,7 +9,7 @@ import { isClosed, type Phase } from '../domain/phases.js';
 import { continuedRun, type History } from './history.js';
 
 const { RESET_REAPPLY_EXCLUDE_TYPE_UPDATE: UPDATES, RESET_REAPPLY_EXCLUDE_TYPE_SIGNAL: SIGNALS } =
-  temporal.api.enums.v1.ResetReapplyExcludeType;
+  proto.temporal.api.enums.v1.ResetReapplyExcludeType;
 
 /** Phases in which a command may be running on a host. */
 const ACTING: readonly string[] = ['remediating', 'undoing'];

@@ -1,7 +1,9 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { execa } from 'execa';
 import { filesBelow } from '../../scripts/setup/stamp.mjs';
+import { listCommands, runEveryCommand } from './every-command.js';
 import { type Place, place, repositoryIn } from './installed.js';
 
 // npm installs and builds for real, and the machine may be busy.
@@ -36,6 +38,18 @@ describe('Medic installed by npm', () => {
     const bundle = readFileSync('dist/workflow-bundle.js', 'utf8');
     expect(bundle).not.toContain(process.cwd());
   });
+
+  it('loads every module under plain Node', async () => {
+    const folder = join(there.folder, 'project', 'node_modules', 'medic');
+    const { stdout } = await execa(process.execPath, ['tests/install/load-modules.mjs', folder], { extendEnv: false });
+    const modules = packed.files.filter(({ path }) => /\.m?js$/.test(path));
+    expect(JSON.parse(stdout)).toEqual({ count: modules.length, failures: [] });
+  });
+
+  it('runs every command', async () => {
+    const ran = await runEveryCommand(there);
+    expect(listCommands().filter((command) => !ran.has(command))).toEqual([]);
+  }, 1_200_000);
 
   it('runs for a user who cannot write in the package', async () => {
     const before = filesBelow(join(there.folder, 'project', 'node_modules', 'medic'));

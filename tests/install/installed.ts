@@ -16,8 +16,17 @@ export interface Place {
   npm(args: readonly string[], cwd?: string): Promise<string>;
   /** Runs a verb of the installed Medic as another user, who can write in nothing but a folder of their own. */
   medic(args: readonly string[]): Promise<string>;
-  /** Starts a verb that goes on, as the same user, and waits for its line `up`. */
-  start(args: readonly string[]): Promise<{ stop(): Promise<number | null> }>;
+  /** The same as `medic`, but a failure is returned instead of thrown. */
+  run(
+    args: readonly string[],
+  ): Promise<{ readonly exitCode?: number; readonly stdout: string; readonly stderr: string }>;
+  /** Starts a long-running command as the same user, and waits for output that matches `readyAt` (default: the line `up`). */
+  start(
+    args: readonly string[],
+    options?: { readonly readyAt?: RegExp; readonly env?: NodeJS.ProcessEnv },
+  ): Promise<{ stop(): Promise<number | null>; getOutput(): string }>;
+  /** Writes a file into the working directory of that user. */
+  write(name: string, text: string): void;
   /** Ends what still runs, too. */
   remove(): Promise<void>;
 }
@@ -44,14 +53,21 @@ export async function place(): Promise<Place> {
     npm: async (args, cwd = project) =>
       (await execa('npm', args, { cwd, env: outsideOfNpm(), extendEnv: false })).stdout,
     medic: async (args) => (await execa(medic, args, { ...options, extendEnv: false })).stdout,
-    start: async (args) => {
-      const child = spawn(medic, args, { ...options, stdio: ['ignore', 'pipe', 'pipe'] });
+    run: (args) =>
+      execa(medic, args, { ...options, extendEnv: false, reject: false, stdin: 'ignore', timeout: 300_000 }),
+    write: (name, text) => writeFileSync(join(theirs, name), text),
+    start: async (args, { readyAt = / up {8}/, env } = {}) => {
+      const child = spawn(medic, args, {
+        ...options,
+        env: { ...options.env, ...env },
+        stdio: ['ignore', 'pipe', 'pipe'],
+      });
       const said = wordsOf(child);
       started.push(child);
-      await until(`${args[0]} to be up`, () => (/ up {8}/.test(said()) ? true : endedEarly(child, said)), {
+      await until(`${args[0]} to be up`, () => (readyAt.test(said()) ? true : endedEarly(child, said)), {
         ...{ deadlineMs: 90_000, seen: said },
       });
-      return { stop: () => stop(child) };
+      return { stop: () => stop(child), getOutput: said };
     },
     remove: async () => {
       await Promise.all(started.map(stop));

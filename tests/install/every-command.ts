@@ -1,0 +1,181 @@
+import { readFileSync } from 'node:fs';
+import type { Command } from '@commander-js/extra-typings';
+import { expect } from '@jest/globals';
+import { EXIT } from '../../src/cli/exit-codes.js';
+import { createProgram } from '../../src/cli/program.js';
+import { createScreen } from '../../src/cli/screen.js';
+import { verbNamed } from '../../src/cli/verb-named.js';
+import { until } from '../support/until.js';
+import type { Place } from './installed.js';
+
+const PATIENCE = { deadlineMs: 120_000, everyMs: 500 };
+
+const program = createProgram({
+  screen: createScreen({ stdout: process.stdout, stderr: process.stderr, env: {} }),
+  done: () => {},
+});
+
+const getName = (command: Command): string =>
+  command.parent ? `${getName(command.parent as unknown as Command)} ${command.name()}`.trim() : '';
+
+/** Returns the name of every command that has no subcommands, or that has options of its own. */
+export function listCommands(command: Command = program): readonly string[] {
+  const isRunnable = command !== program && (command.commands.length === 0 || command.options.length > 0);
+  const below = command.commands.flatMap((child) => listCommands(child as unknown as Command));
+  return isRunnable ? [getName(command), ...below] : below;
+}
+
+/** Runs command lines through the installed binary, and records which commands they were. Arguments are split at spaces. */
+function createSession(place: Place) {
+  const ran = new Set<string>();
+  const toArguments = (line: string) => {
+    const args = line.split(' ');
+    ran.add(getName(verbNamed(program, args).verb));
+    return args;
+  };
+
+  /** @param expected - The allowed exit codes, or the error code with which the command has to refuse. */
+  async function run(line: string, expected: readonly number[] | `MEDIC_${string}` = [EXIT.ok]): Promise<string> {
+    const { exitCode, stdout, stderr } = await place.run(toArguments(line));
+    const isExpected = typeof expected === 'string' ? stderr.includes(expected) : expected.includes(exitCode ?? -1);
+    expect({ line, exitCode, stdout, stderr, isExpected }).toMatchObject({ isExpected: true });
+    return stdout;
+  }
+  const read = async <T>(line: string): Promise<T> => JSON.parse(await run(`${line} --json`)).value;
+  const waitForPhase = (phase: string) =>
+    until(
+      `the ticket to be ${phase}`,
+      async () => {
+        const tickets = await read<readonly { ticket: string; phase: string }[]>('tickets --all');
+        return tickets.find((one) => one.ticket === 'tikv/1' && one.phase === phase);
+      },
+      PATIENCE,
+    );
+  const start = (line: string, options?: Parameters<Place['start']>[1]) => place.start(toArguments(line), options);
+  return { ran, run, read, start, waitForPhase, write: place.write };
+}
+
+type Session = ReturnType<typeof createSession>;
+
+const OK_OR_FINDINGS = [EXIT.ok, EXIT.findings];
+
+/** Uses every command as an operator would, and returns the names of those that ran. Add a new command to one of the parts below. */
+export async function runEveryCommand(place: Place): Promise<ReadonlySet<string>> {
+  const session = createSession(place);
+  await runOffline(session);
+  await handleTicket(session);
+  await reviewTicket(session);
+  await watchOwnCluster(session);
+  await practise(session);
+  return session.ran;
+}
+
+async function runOffline({ run, write }: Session): Promise<void> {
+  write('cases.jsonl', '{"command": "df -h", "expect": "read"}\n');
+  write('webhook.json', readFileSync('tests/fixtures/agents/webhooks/github-run-failed.json', 'utf8'));
+  write('junit.xml', '<testsuite name="a" tests="1"><testcase classname="a" name="passes"/></testsuite>');
+  await run('completion bash');
+  await run('complete lab');
+  await run('identity create --name ana --file ana.json');
+  await run('identity show --file ana.json');
+  await run('notify test');
+  await run('agent list');
+  await run('agent run ci-health --input junit.xml', OK_OR_FINDINGS);
+  await run('route --explain webhook.json');
+  await run('policy explain uptime');
+  await run('policy test cases.jsonl');
+  await run('playbook list');
+  await run('playbook show restart-dead-store');
+  await run('playbook check restart-dead-store');
+  await run('chaos list');
+  await run('mcp');
+}
+
+/** Takes one ticket from a killed store to its end. */
+async function handleTicket({ run, read, start, waitForPhase, write }: Session): Promise<void> {
+  write('ask.yaml', 'version: 1\nautonomy: {tikv: ask}\n');
+  write('plan.yaml', 'title: start it\nsteps: [{action: start-store, target: tikv-1}]\n');
+  await start('up --config ask.yaml --profile fast');
+  await run('doctor', OK_OR_FINDINGS);
+  await run('budget');
+  await run('freeze --reason test');
+  await run('unfreeze');
+  await run('maintenance --target tikv-3 --for 1h --reason test');
+  const [book] = await read<readonly { windows: readonly { id: string }[] }[]>('maintenance list');
+  await run(`maintenance end ${book?.windows[0]?.id}`);
+
+  const { injection } = await read<{ injection: { id: string } }>('chaos inject node_kill --target tikv-1');
+  await run(`chaos confirm ${injection.id}`);
+  await run(`chaos truth ${injection.id}`, [EXIT.findings]);
+  await waitForPhase('awaiting-approval');
+  await run('status', [...OK_OR_FINDINGS, EXIT.pending]);
+  await run('show 1', [EXIT.ok, EXIT.pending]);
+  await run('decide 1', [EXIT.pending]);
+  await run('ask tikv-1', OK_OR_FINDINGS);
+  await run('patch 1', 'MEDIC_DECIDE_NOTHING_PENDING');
+  await run('hint 1 killed');
+  await waitForPhase('awaiting-approval');
+  await run('deny 1 --reason test');
+  await run('reset 1 --turn 1 --hint again');
+  await waitForPhase('awaiting-approval');
+  await run('amend 1 --file plan.yaml --reason test');
+  await run('approve 1 --reason test');
+  await run('watch 1');
+  await run(`chaos heal ${injection.id}`);
+  for (const command of ['take', 'abort', 'close']) await run(`${command} 1 --reason test`, 'MEDIC_TICKET_CLOSED');
+  await run('down');
+}
+
+async function reviewTicket({ run, write }: Session): Promise<void> {
+  write('runbook.md', '# Restart a store\n\nStart its unit.\n');
+  write('policy.yaml', readFileSync('policies/lab.yaml', 'utf8'));
+  await run('timeline 1');
+  await run('replay 1');
+  await run('trust');
+  await run('export 1 ticket.medic');
+  await run('import ticket.medic --home imported');
+  await run('whatif 1 --at 1', OK_OR_FINDINGS);
+  await run('backtest --policy policy.yaml', OK_OR_FINDINGS);
+  await run('prompts diff 1', OK_OR_FINDINGS);
+  await run('knowledge add runbook.md');
+  await run('knowledge search store');
+  await run('knowledge check', OK_OR_FINDINGS);
+  await run('knowledge publish runbook --to markdown --file published.md');
+  await run('knowledge forget runbook --reason test');
+}
+
+/** Treats a lab as a cluster that Medic did not create. */
+async function watchOwnCluster({ run, start }: Session): Promise<void> {
+  const [, pd] = /^PD (\S+)/m.exec(await run('lab up --home cluster')) ?? [];
+  try {
+    await run('lab status --home cluster');
+    await run(`init --pd ${pd} --subject prod --out prod.yaml`);
+    await run('playbook run restart-dead-store --target tikv-1 --dry-run --config prod.yaml', OK_OR_FINDINGS);
+    const observer = await start(`observe --pd ${pd} --home observer`);
+    const [, address = ''] = /temporal (\S+)/.exec(observer.getOutput()) ?? [];
+    const worker = await start('worker --config prod.yaml --store store --home worker', {
+      env: { TEMPORAL_ADDRESS: address },
+    });
+    await worker.stop();
+    await observer.stop();
+  } finally {
+    await run('lab down --home cluster');
+  }
+}
+
+async function practise({ run, start, write }: Session): Promise<void> {
+  write(
+    'one.yaml',
+    'version: 1\nname: one\nsubject: tikv\nfaults: [node_kill]\narms: [{operator: rules, repeats: 1}]\n',
+  );
+  await run('demo --home demo');
+  // The whole matrix takes minutes, so it is stopped after its first fault.
+  await (await start('chaos matrix --home matrix', { readyAt: /: holds/ })).stop();
+  await run('eval run one.yaml');
+  await run('eval resume one');
+  await run('eval status one');
+  await run('eval report one');
+  await run('eval compare one one');
+  write('exported.json', await run('eval export one'));
+  await run('eval import exported.json --home imported');
+}
