@@ -1,5 +1,9 @@
+import { join } from 'node:path';
 import { loadMedic } from '../config/medic.js';
+import type { FleetSubject } from '../config/subject.js';
+import { canonical } from '../domain/canonical.js';
 import { MedicError } from '../domain/errors.js';
+import { readWorkerSettings } from '../runtime/worker/settings.js';
 import { checkedConfig } from './config-file.js';
 import { type EntranceOptions, enteredSubject, meetDeps, needEntrance, onboardingOf } from './entrance.js';
 import { careFor, type FleetUpOptions } from './fleet.js';
@@ -21,9 +25,23 @@ export async function observe(options: ObserveOptions & EntranceOptions, screen:
   await checkReasoner(options.reasoner, { env: process.env, home: options.home });
   const configFile = await checkedConfig(options.config, screen);
   const subject = await enteredSubject(options.subject ?? entered.type.name, entered, 'observe');
+  if (!wasWatchedBefore(subject, options.home)) await requireReadable(subject);
+  const { intake } = await loadMedic(configFile);
+  return careFor([subject], { ...options, configFile, intake }, screen);
+}
+
+/** A new address that is not responding is probably mistyped. One that this home has watched before is an outage. */
+async function requireReadable(subject: FleetSubject): Promise<void> {
   const onboarding = await onboardingOf(subject.type);
   const met = await onboarding.meet(subject, meetDeps());
   if (!met.known) throw new MedicError(onboarding.unreadable, met.reason);
-  const { intake } = await loadMedic(configFile);
-  return careFor([subject], { ...options, configFile, intake }, screen);
+}
+
+function wasWatchedBefore(subject: FleetSubject, home: string): boolean {
+  try {
+    const { subjects } = readWorkerSettings(join(home, 'worker.json'));
+    return subjects.some((before) => canonical(before) === canonical(subject));
+  } catch {
+    return false;
+  }
 }

@@ -58,6 +58,7 @@ export async function up(options: UpOptions, screen: Screen): Promise<number> {
     configFile,
     intake,
     ports: { temporal: options.temporalPort, ui: options.uiPort, metrics: options.metricsPort },
+    onUnhealthyLab: (problems) => say('lab', `unhealthy, starting anyway: ${problems.join('; ')}`),
     report: (event) => say('process', tellChildEvent(event)),
   });
   running = await orTooBusy(coming);

@@ -21,6 +21,8 @@ export interface BringUpOptions extends FoundationOptions {
   readonly labDir?: string;
   /** Sizes of a new lab, where they are not the usual ones. */
   readonly shape?: LabShape;
+  /** Called when Medic starts although its lab is unhealthy. A demo fails instead. */
+  readonly onUnhealthyLab?: (problems: readonly string[]) => void;
 }
 
 /** A whole Medic on this machine: Temporal, lab and worker as siblings under this process. */
@@ -39,6 +41,9 @@ export interface Running {
 
 /** Elections and heartbeats of `real` take five times as long, and it is what a busy machine takes. */
 const LAB_WITHIN_MS = { fast: 45_000, real: 225_000 };
+
+/** With a node down the lab cannot become healthy by itself. This is how long its other nodes get to start. */
+const BROKEN_LAB_WAIT_MS = { fast: 15_000, real: 45_000 };
 
 /**
  * Starts everything and returns when it works. On any failure what was started is ended again.
@@ -118,12 +123,23 @@ async function startLab(
     { isUp: () => labAnswers(kind, labDir), withinMs: LAB_WITHIN_MS[options.profile] },
   );
   const lab = kind.connect(labDir);
-  const health = await lab.waitHealthy({
-    deadlineMs: LAB_WITHIN_MS[options.profile],
-    leaders: options.stage === 'demo' ? 'spread' : 'anywhere',
-  });
-  if (health.healthy) return lab;
+  if (options.stage === 'demo') await requireHealthy(lab, options);
+  else await waitForNodes(lab, options);
+  return lab;
+}
+
+async function requireHealthy(lab: Lab, { profile }: BringUpOptions): Promise<void> {
+  const health = await lab.waitHealthy({ deadlineMs: LAB_WITHIN_MS[profile], leaders: 'spread' });
+  if (health.healthy) return;
   throw new MedicError('MEDIC_LAB_UNHEALTHY', `after ${health.tookMs} ms still missing: ${health.missing.join('; ')}`);
+}
+
+/** Waits so that nodes that are still starting get no ticket. A kept lab may also have a real fault, which is the worker's job. */
+async function waitForNodes(lab: Lab, { profile, onUnhealthyLab }: BringUpOptions): Promise<void> {
+  const hasNodeDown = (await lab.ps()).some(({ state, starts }) => starts > 0 && state !== 'running');
+  const deadlineMs = (hasNodeDown ? BROKEN_LAB_WAIT_MS : LAB_WITHIN_MS)[profile];
+  const health = await lab.waitHealthy({ deadlineMs, leaders: 'anywhere' });
+  if (!health.healthy) onUnhealthyLab?.(health.missing);
 }
 
 async function labAnswers(kind: LabType, labDir: string): Promise<boolean> {
