@@ -1,6 +1,8 @@
 import * as z from 'zod';
 import { SecretSource } from './secret-source.js';
 
+export const DEFAULT_INTAKE_PORT = 9465;
+
 const LISTEN = 'must be an address and a port like `127.0.0.1:9465`';
 
 const Listen = z.string({ error: LISTEN }).transform((text, context) => {
@@ -14,7 +16,7 @@ const Listen = z.string({ error: LISTEN }).transform((text, context) => {
 /** `intake` of medic.yaml: where alerts, webhooks and files are taken. Absent: nowhere. */
 export const Intake = z
   .strictObject({
-    listen: Listen.default({ host: '127.0.0.1', port: 9465 }),
+    listen: Listen.default({ host: '127.0.0.1', port: DEFAULT_INTAKE_PORT }),
     token: SecretSource,
     // With which they sign their webhooks.
     github: SecretSource.optional(),

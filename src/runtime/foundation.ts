@@ -1,6 +1,6 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { IntakeConfig } from '../config/intake.js';
+import { DEFAULT_INTAKE_PORT, type IntakeConfig } from '../config/intake.js';
 import type { ProfileName } from '../domain/profile.js';
 import type { ContentFiles } from './content.js';
 import { type Instance, openInstance } from './process/instance.js';
@@ -46,14 +46,16 @@ export interface Foundation {
  * @throws MedicError of the instance and the ports, and whatever `start` throws
  */
 export async function onFoundation<T>(
-  { home, report }: Pick<FoundationOptions, 'home' | 'report'>,
+  { home, report, intake }: Pick<FoundationOptions, 'home' | 'report' | 'intake'>,
   start: (foundation: Foundation) => Promise<T>,
 ): Promise<T> {
   const instance = openInstance({ home });
   const supervisor = createSupervisor({ report });
   const claimed: ClaimedPort[] = [];
+  // Another instance may need the default intake port later, even if this one has no intake.
+  const reserved = [DEFAULT_INTAKE_PORT, ...(intake ? [intake.listen.port] : [])];
   const port: Foundation['port'] = async (option, preferred, asked) => {
-    const claim = await claimPort({ option, preferred, asked });
+    const claim = await claimPort({ option, preferred, asked, reserved });
     claimed.push(claim);
     return claim.port;
   };

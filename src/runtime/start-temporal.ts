@@ -37,7 +37,7 @@ export async function startTemporal(
     logFile: join(stage, 'logs', 'temporal.log'),
   });
   const isUp = () => connectOnce(address).then((up) => up !== null);
-  await supervisor.start(child, { isUp, withinMs: TEMPORAL_WITHIN_MS });
+  await supervisor.start(child, { isUp, port: ports.temporal, withinMs: TEMPORAL_WITHIN_MS });
   const connected = await connectClient({ address, namespace: NAMESPACE });
   await setRetention({ connection: connected.connection, namespace: NAMESPACE, days: RETENTION_DAYS });
   await ensureSearchAttributes({ connection: connected.connection, namespace: NAMESPACE });

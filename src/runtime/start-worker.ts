@@ -66,7 +66,7 @@ export async function startWorker(
   const isUp = async () => (await askHealth(`http://127.0.0.1:${settings.metricsPort}`)) !== null;
   forgetStartError(stage);
   try {
-    await supervisor.start(worker, { isUp, withinMs: WORKER_WITHIN_MS[settings.profile] });
+    await supervisor.start(worker, { isUp, port: settings.metricsPort, withinMs: WORKER_WITHIN_MS[settings.profile] });
   } catch (error) {
     throw startErrorIn(stage) ?? error;
   }

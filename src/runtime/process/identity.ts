@@ -17,6 +17,9 @@ export function isAlive({ pid, startTime }: ProcessIdentity): boolean {
   return signalReaches(pid) && startTimeOf(pid) === startTime && stateOf(pid) !== 'Z';
 }
 
+/** Returns the id of the process group, or `NaN` if the process is gone or there is no /proc. */
+export const processGroupOf = (pid: number): number => Number(statOf(pid)[2]);
+
 function signalReaches(pid: number): boolean {
   try {
     process.kill(pid, 0);

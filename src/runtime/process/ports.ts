@@ -1,9 +1,6 @@
-import { mkdirSync } from 'node:fs';
+import { createSocket } from 'node:dgram';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { MedicError } from '../../domain/errors.js';
-import { takeLock } from './lock-file.js';
 
 const LOOPBACK = '127.0.0.1';
 const TRIES = 500;
@@ -15,6 +12,8 @@ export interface PortWish {
   /** Where the search begins when nothing was asked for. */
   readonly preferred: number;
   readonly asked?: number;
+  /** Ports that the search skips, because something else will listen on them. */
+  readonly reserved?: readonly number[];
 }
 
 /** A port of ours until `release` or the end of this process. */
@@ -24,25 +23,45 @@ export interface ClaimedPort {
 }
 
 /**
- * A free loopback port: the one asked for, else the next free one from the preferred on. It is claimed by a file that other
- * Medics of this machine look at, because it stays unbound until the process that it is meant for starts, and is unbound again
+ * A free loopback port: the one asked for, else the next free one from the preferred on. It is claimed against other
+ * instances on this machine, because it stays unbound until the process that it is meant for starts, and is unbound again
  * whenever that process is restarted.
  *
  * @throws MedicError `MEDIC_PORT_TAKEN` if the port asked for is in use, or no port is free
  */
-export async function claimPort(wish: PortWish, folder: string = claimsFolder()): Promise<ClaimedPort> {
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
+export async function claimPort(wish: PortWish): Promise<ClaimedPort> {
   for (const port of candidates(wish)) {
-    const claim = takeLock(join(folder, String(port)));
-    if (!claim.taken) continue;
-    if (await isFree(port)) return { port, release: claim.release };
+    const claim = await lockPort(port);
+    if (!claim) continue;
+    if (await isFree(port)) return claim;
     claim.release();
   }
   throw new MedicError('MEDIC_PORT_TAKEN', takenText(wish));
 }
 
-function candidates({ preferred, asked }: PortWish): number[] {
-  return asked === undefined ? Array.from({ length: TRIES }, (_, step) => preferred + step) : [asked];
+/**
+ * Binds the UDP port of the same number as a lock. Unlike a lock file, it is seen by exactly the processes that share the TCP port,
+ * whatever their user or temporary folder, and the kernel releases it when this process dies.
+ */
+function lockPort(port: number): Promise<ClaimedPort | null> {
+  const socket = createSocket('udp4').unref();
+  let isOpen = true;
+  const release = () => {
+    if (isOpen) socket.close();
+    isOpen = false;
+  };
+  return new Promise((resolve) => {
+    socket.once('error', () => {
+      release();
+      resolve(null);
+    });
+    socket.bind({ address: LOOPBACK, port, exclusive: true }, () => resolve({ port, release }));
+  });
+}
+
+function candidates({ preferred, asked, reserved = [] }: PortWish): number[] {
+  if (asked !== undefined) return [asked];
+  return Array.from({ length: TRIES }, (_, step) => preferred + step).filter((port) => !reserved.includes(port));
 }
 
 function takenText({ option, preferred, asked }: PortWish): string {
@@ -56,8 +75,4 @@ function isFree(port: number): Promise<boolean> {
     probe.once('error', () => resolve(false));
     probe.listen({ host: LOOPBACK, port, exclusive: true }, () => probe.close(() => resolve(true)));
   });
-}
-
-function claimsFolder(): string {
-  return join(tmpdir(), `medic-ports-${process.getuid?.() ?? 'all'}`);
 }

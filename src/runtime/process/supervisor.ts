@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { MedicError } from '../../domain/errors.js';
 import { type Child, type ChildSpec, type Ending, startChild } from './child.js';
+import { isForeignListener } from './listener.js';
 
 const POLL_MS = 100;
 
@@ -31,6 +32,8 @@ export interface Readiness {
   /** Asked again and again; answers soon, it is not cut off. */
   readonly isUp: () => Promise<boolean>;
   readonly withinMs: number;
+  /** The loopback port that `isUp` queries. An answer does not count while another program listens on it. */
+  readonly port?: number;
 }
 
 /** Siblings under this process. */
@@ -91,7 +94,7 @@ export function createSupervisor({
     if (stopping.signal.aborted) return;
     slot.child = startChild(slot.spec);
     // However long it takes: one that hangs is not ended, as it may be reading what has piled up.
-    if (slot.readiness && (await becomes(slot.child, slot.readiness.isUp)) !== 'up') return;
+    if (slot.readiness && (await becomes(slot.child, slot.readiness)) !== 'up') return;
     const afterMs = Math.round(performance.now() - diedMs);
     report({ name: slot.spec.name, what: 'restarted', ...ending, afterMs });
   }
@@ -109,8 +112,9 @@ export function createSupervisor({
   return { start, stop, processes };
 }
 
-async function firstUp({ spec, child }: Slot, { isUp, withinMs }: Readiness): Promise<void> {
-  const became = await becomes(child, isUp, withinMs);
+async function firstUp({ spec, child }: Slot, readiness: Readiness): Promise<void> {
+  const { withinMs } = readiness;
+  const became = await becomes(child, readiness, withinMs);
   if (became === 'up') return;
   if (became !== 'late') throw notReady(spec, `ended (${became.signal ?? `exit ${became.code}`}) before it was up`);
   await child.stop();
@@ -120,7 +124,7 @@ async function firstUp({ spec, child }: Slot, { isUp, withinMs }: Readiness): Pr
 /** Waits until a child is up, has ended, or is late. */
 async function becomes(
   child: Child,
-  isUp: Readiness['isUp'],
+  { isUp, port }: Readiness,
   withinMs = Number.POSITIVE_INFINITY,
 ): Promise<'up' | 'late' | Ending> {
   const deadlineMs = performance.now() + withinMs;
@@ -128,7 +132,8 @@ async function becomes(
   void child.ended.then((end) => {
     ending = end;
   });
-  while (!(await isUp())) {
+  const isOtherProgram = () => port !== undefined && isForeignListener({ port, group: child.pid ?? -1 });
+  while (!(await isUp()) || isOtherProgram()) {
     if (ending) return ending;
     if (performance.now() > deadlineMs) return 'late';
     await Promise.race([pause(POLL_MS), child.ended]);

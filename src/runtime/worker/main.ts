@@ -188,17 +188,6 @@ const watchWorker = await Worker.create({
   taskQueue: watch,
   activities: watchActivities(parts, coverage),
 });
-const server = await startTelemetryServer({
-  registry: metrics.registry,
-  port: settings.metricsPort,
-  host: process.env.MEDIC_METRICS_HOST || undefined,
-  health: () => ({
-    status: 'ok',
-    ...(isTooBusy() && { busy: busyWords(slowdown.worst()) }),
-    watched: Object.fromEntries([...rooms.keys()].map((subject) => [subject, metrics.lastObserved(subject)])),
-    coverage: Object.fromEntries([...coverage].filter(([subject]) => share.has(subject))),
-  }),
-});
 const lists = await serveLists(settings.home, {
   running: createTicketBook({ client, archive }).listRunning,
   desks: () => readHoldingDesks(client),
@@ -214,6 +203,18 @@ const intake = await openIntake({
   evidence: { store: evidence, known: secrets },
   log,
   now,
+}).catch(refuse);
+// The parent reports "up" as soon as /healthz answers, so everything that can refuse the start comes first.
+const server = await startTelemetryServer({
+  registry: metrics.registry,
+  port: settings.metricsPort,
+  host: process.env.MEDIC_METRICS_HOST || undefined,
+  health: () => ({
+    status: 'ok',
+    ...(isTooBusy() && { busy: busyWords(slowdown.worst()) }),
+    watched: Object.fromEntries([...rooms.keys()].map((subject) => [subject, metrics.lastObserved(subject)])),
+    coverage: Object.fromEntries([...coverage].filter(([subject]) => share.has(subject))),
+  }),
 }).catch(refuse);
 const running = Promise.all([mainWorker.run(), watchWorker.run()]);
 const turns = inTurns(PATROLS_AT_ONCE);

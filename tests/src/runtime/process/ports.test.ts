@@ -2,14 +2,13 @@ import type { AddressInfo } from 'node:net';
 import { createServer } from 'node:net';
 import { describe, expect, it } from '@jest/globals';
 import { claimPort } from '../../../../src/runtime/process/ports.js';
-import { temporaryFolder } from './temporary.js';
 
 const option = '--temporal-port';
 
 describe('claiming a port', () => {
   it('refuses one that was asked for and is in use', async () => {
     const { port, close } = await listening();
-    await expect(claimPort({ option, preferred: 1, asked: port }, temporaryFolder())).rejects.toMatchObject({
+    await expect(claimPort({ option, preferred: 1, asked: port })).rejects.toMatchObject({
       code: 'MEDIC_PORT_TAKEN',
       message: `port ${port}, asked for by --temporal-port, is in use`,
       next: 'Free it, or leave the option out to take the next free one.',
@@ -19,22 +18,20 @@ describe('claiming a port', () => {
 
   it('takes the next free one if none was asked for', async () => {
     const { port, close } = await listening();
-    const claimed = await claimPort({ option, preferred: port }, temporaryFolder());
+    const claimed = await claimPort({ option, preferred: port });
     expect(claimed.port).toBeGreaterThan(port);
     await close();
   });
 
   it('never gives the same port twice, although nobody listens on it yet', async () => {
-    const folder = temporaryFolder();
-    const claims = await Promise.all([1, 2, 3, 4].map(() => claimPort({ option, preferred: 17_233 }, folder)));
+    const claims = await Promise.all([1, 2, 3, 4].map(() => claimPort({ option, preferred: 17_233 })));
     expect(new Set(claims.map(({ port }) => port)).size).toBe(4);
   });
 
   it('gives a released port again', async () => {
-    const folder = temporaryFolder();
-    const first = await claimPort({ option, preferred: 17_733 }, folder);
+    const first = await claimPort({ option, preferred: 17_733 });
     first.release();
-    const again = await claimPort({ option, preferred: 17_733 }, folder);
+    const again = await claimPort({ option, preferred: 17_733 });
     expect(again.port).toBe(first.port);
   });
 });

@@ -1,4 +1,5 @@
 import { readFileSync, rmSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import type { ChildSpec } from '../../../../src/runtime/process/child.js';
@@ -125,6 +126,18 @@ describe('a supervisor', () => {
     const started = supervisor.start(spec, { isUp: async () => false, withinMs: 300 });
     await expect(started).rejects.toMatchObject({ message: `it was not up within 0.3 s; its log is ${spec.logFile}` });
     expect(supervisor.processes()).toEqual({});
+  });
+
+  it('does not take the answer of another program on the port for that of its child', async () => {
+    const other = createServer();
+    await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve));
+    const { port } = other.address() as AddressInfo;
+    const started = supervised().supervisor.start(sh('sleep 0.3; exit 1'), {
+      isUp: async () => true,
+      port,
+      withinMs: 10_000,
+    });
+    await expect(started.finally(() => other.close())).rejects.toMatchObject({ code: 'MEDIC_PROCESS_NOT_READY' });
   });
 
   it('refuses a command that does not exist', async () => {

@@ -1,0 +1,128 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import { execa } from 'execa';
+import { compiledFile } from '../../src/runtime/package-root.js';
+import { readInstance } from '../../src/runtime/process/instance.js';
+import { temporaryFolder } from '../src/runtime/process/temporary.js';
+import { freePort } from '../support/free-port.js';
+import { until } from '../support/until.js';
+
+jest.setTimeout(300_000);
+
+const MAIN = compiledFile('src/cli/main.ts');
+const PATIENCE = { deadlineMs: 120_000, everyMs: 500 };
+
+const cleanUps: (() => Promise<unknown>)[] = [];
+afterEach(async () => {
+  await Promise.all(cleanUps.splice(0).map((cleanUp) => cleanUp()));
+});
+
+/** Creates a home with its own medic.yaml and its own temporary folder, as a second user or a systemd unit would have. */
+function createMedic(config: object) {
+  const folder = temporaryFolder();
+  const home = join(folder, 'home');
+  const env = {
+    MEDIC_HOME: home,
+    MEDIC_CONFIG: join(folder, 'medic.yaml'),
+    TMPDIR: join(folder, 'tmp'),
+    TOKEN: 'token',
+  };
+  mkdirSync(env.TMPDIR);
+  writeFileSync(env.MEDIC_CONFIG, JSON.stringify({ version: 1, ...config }));
+  const run = (...args: string[]) =>
+    execa(process.execPath, [MAIN, ...args], { env, reject: false, stdin: 'ignore', all: true });
+
+  /** Starts a long-running command, and returns when it has printed `up` or has exited. */
+  async function start(...args: string[]) {
+    const child = run(...args, '--reasoner', 'rules');
+    let output = '';
+    let hasExited = false;
+    child.all.on('data', (chunk) => {
+      output += chunk;
+    });
+    void child.then(() => {
+      hasExited = true;
+    });
+    const stop = () => {
+      child.kill('SIGTERM');
+      return child;
+    };
+    cleanUps.push(stop);
+    const isUp = () => / up {8}/.test(output);
+    await until('Medic to be up or to exit', () => isUp() || hasExited || undefined, PATIENCE);
+    return { result: isUp() ? 'up' : (/MEDIC_[A-Z_]+/.exec(output)?.[0] ?? output), stop };
+  }
+
+  function waitForTicket(phase: string): Promise<string> {
+    let tickets: readonly { ticket: string; phase: string }[] = [];
+    const find = async () => {
+      tickets = JSON.parse((await run('tickets', '--all', '--json')).stdout || '{}').value ?? [];
+      return tickets.find((one) => one.phase === phase)?.ticket;
+    };
+    return until(`a ticket in phase ${phase}`, find, { ...PATIENCE, seen: () => tickets });
+  }
+  return { home, run, start, waitForTicket };
+}
+
+async function getDeadSubjects() {
+  const address = `127.0.0.1:${await freePort()}`;
+  const common = { environment: 'production', autonomy: 'observe' };
+  return [
+    { name: 'kv', type: 'tikv', ...common, pd: { endpoints: [`http://${address}`] } },
+    { name: 'cache', type: 'redis', ...common, redis: { endpoints: [address] } },
+  ];
+}
+
+describe('starting with a broken cluster', () => {
+  it('carries on with the ticket of a lab store that is still dead', async () => {
+    const medic = createMedic({ autonomy: { tikv: 'ask' } });
+    const first = await medic.start('up', '--profile', 'fast');
+    expect(first.result).toBe('up');
+    expect(await medic.run('chaos', 'inject', 'node_kill')).toMatchObject({ exitCode: 0 });
+    const ticket = await medic.waitForTicket('awaiting-approval');
+    await first.stop();
+
+    expect((await medic.start('up', '--profile', 'fast')).result).toBe('up');
+    expect(await medic.run('approve', ticket, '--reason', 'the store is dead')).toMatchObject({ exitCode: 0 });
+    expect(await medic.waitForTicket('resolved')).toBe(ticket);
+  });
+
+  it('observes a cluster that it has seen before, but refuses an unknown address that is not responding', async () => {
+    const medic = createMedic({});
+    const [, pd = ''] = /^PD (\S+)/m.exec((await medic.run('lab', 'up')).stdout) ?? [];
+    cleanUps.push(() => medic.run('lab', 'down', '--force'));
+    const first = await medic.start('observe', '--pd', pd, '--profile', 'fast');
+    expect(first.result).toBe('up');
+    await first.stop();
+    await medic.run('lab', 'down');
+
+    const mistyped = `http://127.0.0.1:${await freePort()}`;
+    expect((await medic.start('observe', '--pd', mistyped)).result).toBe('MEDIC_PD_UNREADABLE');
+    expect((await medic.start('observe', '--pd', pd)).result).toBe('up');
+  });
+});
+
+describe('ports', () => {
+  it('differ between two instances that start together, even with every cluster down', async () => {
+    const subjects = await getDeadSubjects();
+    const medics = [createMedic({ subjects }), createMedic({ subjects })];
+    const started = await Promise.all(medics.map((medic) => medic.start('up')));
+    expect(started.map(({ result }) => result)).toEqual(['up', 'up']);
+    const instances = medics.map(({ home }) => readInstance({ home }));
+    for (const key of ['address', 'uiUrl'] as const) expect(instances[0]?.[key]).not.toBe(instances[1]?.[key]);
+    // 9465 is the default port of the intake.
+    expect(new Set([9465, ...instances.map(({ ports }) => ports.metrics)]).size).toBe(3);
+  });
+
+  it('fail the start when the intake port is in use', async () => {
+    const other = createServer();
+    await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve));
+    cleanUps.push(() => new Promise((resolve) => other.close(resolve)));
+    const intake = { listen: `127.0.0.1:${(other.address() as AddressInfo).port}`, token: { env: 'TOKEN' } };
+    const medic = createMedic({ subjects: await getDeadSubjects(), intake });
+    expect((await medic.start('up')).result).toBe('MEDIC_PORT_TAKEN');
+  });
+});
