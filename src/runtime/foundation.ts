@@ -1,10 +1,11 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { DEFAULT_INTAKE_PORT, type IntakeConfig } from '../config/intake.js';
+import { MedicError } from '../domain/errors.js';
 import type { ProfileName } from '../domain/profile.js';
 import type { ContentFiles } from './content.js';
 import { type Instance, openInstance } from './process/instance.js';
-import { type ClaimedPort, claimPort } from './process/ports.js';
+import { type ClaimedPort, claimPort, isFree } from './process/ports.js';
 import { type ChildEvent, createSupervisor, type Supervisor } from './process/supervisor.js';
 import type { WorkerSettings } from './worker/settings.js';
 
@@ -40,23 +41,29 @@ export interface Foundation {
   close(): Promise<void>;
 }
 
+const MAX_ATTEMPTS = 3;
+
 /**
  * Opens the instance and starts on it what `start` says. On any failure what was started is ended again.
+ * If another program took an automatically chosen port before its process could bind it, the start is repeated with other ports.
  *
  * @throws MedicError of the instance and the ports, and whatever `start` throws
  */
 export async function onFoundation<T>(
   { home, report, intake }: Pick<FoundationOptions, 'home' | 'report' | 'intake'>,
   start: (foundation: Foundation) => Promise<T>,
+  attempt = 1,
 ): Promise<T> {
   const instance = openInstance({ home });
   const supervisor = createSupervisor({ report });
   const claimed: ClaimedPort[] = [];
+  const chosen: number[] = [];
   // Another instance may need the default intake port later, even if this one has no intake.
   const reserved = [DEFAULT_INTAKE_PORT, ...(intake ? [intake.listen.port] : [])];
   const port: Foundation['port'] = async (option, preferred, asked) => {
     const claim = await claimPort({ option, preferred, asked, reserved });
     claimed.push(claim);
+    if (asked === undefined) chosen.push(claim.port);
     return claim.port;
   };
   const close = async () => {
@@ -68,8 +75,16 @@ export async function onFoundation<T>(
     return await start({ instance, supervisor, port, close });
   } catch (error) {
     await close();
-    throw error;
+    if (attempt >= MAX_ATTEMPTS || !(await hasLostPort(error, chosen))) throw error;
+    return onFoundation({ home, report, intake }, start, attempt + 1);
   }
+}
+
+/** Call this after all children have ended, so that a port in use belongs to another program. */
+async function hasLostPort(error: unknown, ports: readonly number[]): Promise<boolean> {
+  if (!(error instanceof MedicError) || !['MEDIC_PORT_TAKEN', 'MEDIC_PROCESS_NOT_READY'].includes(error.code))
+    return false;
+  return (await Promise.all(ports.map(isFree))).includes(false);
 }
 
 /** Folder of database, lab and logs below the home: `demo` is emptied first, so that nothing of an earlier one counts. */

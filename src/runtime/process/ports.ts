@@ -69,7 +69,8 @@ function takenText({ option, preferred, asked }: PortWish): string {
   return `port ${asked}, asked for by ${option}, is in use`;
 }
 
-function isFree(port: number): Promise<boolean> {
+/** Checks whether nothing listens on a loopback port now. */
+export function isFree(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const probe = createServer();
     probe.once('error', () => resolve(false));
