@@ -56,13 +56,17 @@ function createMedic(config: object) {
     return { result: isUp() ? 'up' : (/MEDIC_[A-Z_]+/.exec(output)?.[0] ?? output), stop };
   }
 
-  function waitForTicket(phase: string): Promise<string> {
+  function waitForTicket(phase: string, meanwhile?: () => Promise<unknown>): Promise<string> {
     let tickets: readonly { ticket: string; phase: string }[] = [];
     const find = async () => {
+      await meanwhile?.();
       tickets = JSON.parse((await run('tickets', '--all', '--json')).stdout || '{}').value ?? [];
       return tickets.find((one) => one.phase === phase)?.ticket;
     };
-    return until(`a ticket in phase ${phase}`, find, { ...PATIENCE, seen: () => tickets });
+    return until(`a ticket in phase ${phase}`, find, {
+      ...PATIENCE,
+      seen: () => tickets.map((one) => [one.ticket, one.phase]),
+    });
   }
   return { home, run, start, waitForTicket };
 }
@@ -86,8 +90,9 @@ describe('starting with a broken cluster', () => {
     await first.stop();
 
     expect((await medic.start('up', '--profile', 'fast')).result).toBe('up');
-    expect(await medic.run('approve', ticket, '--reason', 'the store is dead')).toMatchObject({ exitCode: 0 });
-    expect(await medic.waitForTicket('resolved')).toBe(ticket);
+    // Medic asks again if a fact has changed since the card was made, as it may have just after a restart.
+    const approve = () => medic.run('approve', ticket, '--reason', 'the store is dead');
+    expect(await medic.waitForTicket('resolved', approve)).toBe(ticket);
   });
 
   it('observes a cluster that it has seen before, but refuses an unknown address that is not responding', async () => {

@@ -42,17 +42,18 @@ function createSession(place: Place) {
     return stdout;
   }
   const read = async <T>(line: string): Promise<T> => JSON.parse(await run(`${line} --json`)).value;
-  const waitForPhase = (phase: string) =>
+  const waitForPhase = (phase: string, meanwhile?: () => Promise<unknown>) =>
     until(
       `the ticket to be ${phase}`,
       async () => {
+        await meanwhile?.();
         const tickets = await read<readonly { ticket: string; phase: string }[]>('tickets --all');
         return tickets.find((one) => one.ticket === 'tikv/1' && one.phase === phase);
       },
       PATIENCE,
     );
   const start = (line: string, options?: Parameters<Place['start']>[1]) => place.start(toArguments(line), options);
-  return { ran, run, read, start, waitForPhase, write: place.write };
+  return { ran, run, read, start, waitForPhase, write: place.write, cwd: place.cwd };
 }
 
 type Session = ReturnType<typeof createSession>;
@@ -113,13 +114,13 @@ async function handleTicket({ run, read, start, waitForPhase, write }: Session):
   await run('decide 1', [EXIT.pending]);
   await run('ask tikv-1', OK_OR_FINDINGS);
   await run('patch 1', 'MEDIC_DECIDE_NOTHING_PENDING');
-  await run('hint 1 killed');
-  await waitForPhase('awaiting-approval');
   await run('deny 1 --reason test');
+  await run('hint 1 killed');
   await run('reset 1 --turn 1 --hint again');
   await waitForPhase('awaiting-approval');
   await run('amend 1 --file plan.yaml --reason test');
-  await run('approve 1 --reason test');
+  // Medic asks again if a fact has changed since the card was made, which happens on a busy machine.
+  await waitForPhase('resolved', () => run('approve 1 --reason test', [EXIT.ok, EXIT.failure]));
   await run('watch 1');
   await run(`chaos heal ${injection.id}`);
   for (const command of ['take', 'abort', 'close']) await run(`${command} 1 --reason test`, 'MEDIC_TICKET_CLOSED');
@@ -145,7 +146,7 @@ async function reviewTicket({ run, write }: Session): Promise<void> {
 }
 
 /** Treats a lab as a cluster that Medic did not create. */
-async function watchOwnCluster({ run, start }: Session): Promise<void> {
+async function watchOwnCluster({ run, start, cwd }: Session): Promise<void> {
   const [, pd] = /^PD (\S+)/m.exec(await run('lab up --home cluster')) ?? [];
   try {
     await run('lab status --home cluster');
@@ -153,7 +154,7 @@ async function watchOwnCluster({ run, start }: Session): Promise<void> {
     await run('playbook run restart-dead-store --target tikv-1 --dry-run --config prod.yaml', OK_OR_FINDINGS);
     const observer = await start(`observe --pd ${pd} --home observer`);
     const [, address = ''] = /temporal (\S+)/.exec(observer.getOutput()) ?? [];
-    const worker = await start('worker --config prod.yaml --store store --home worker', {
+    const worker = await start(`worker --config prod.yaml --store ${cwd}/store --home worker`, {
       env: { TEMPORAL_ADDRESS: address },
     });
     await worker.stop();

@@ -12,6 +12,8 @@ const OTHER_USER = process.getuid?.() === 0 ? { uid: 64_242, gid: 64_242 } : {};
 /** A folder that everybody may read, with a project in it and a `temporal` for the PATH. */
 export interface Place {
   readonly folder: string;
+  /** The working directory of the user who runs Medic. */
+  readonly cwd: string;
   /** npm in that project, from the packages of this machine where it has them. */
   npm(args: readonly string[], cwd?: string): Promise<string>;
   /** Runs a verb of the installed Medic as another user, who can write in nothing but a folder of their own. */
@@ -50,6 +52,7 @@ export async function place(): Promise<Place> {
   };
   return {
     folder,
+    cwd: theirs,
     npm: async (args, cwd = project) =>
       (await execa('npm', args, { cwd, env: outsideOfNpm(), extendEnv: false })).stdout,
     medic: async (args) => (await execa(medic, args, { ...options, extendEnv: false })).stdout,

@@ -39,8 +39,9 @@ export function ownPodman(folder: string): OwnPodman {
   const [storage, containers] = [join(folder, 'storage.conf'), join(folder, 'containers.conf')];
   writeFileSync(storage, `[storage]\ndriver = "vfs"\ngraphroot = "${folder}/graph"\nrunroot = "${folder}/run"\n`);
   writeFileSync(containers, CONTAINERS);
+  const installed = execFileSync('sh', ['-c', 'command -v podman'], { encoding: 'utf8' }).trim();
   for (const name of ['podman', 'docker']) {
-    const script = `#!/bin/sh\nCONTAINERS_STORAGE_CONF=${storage} CONTAINERS_CONF=${containers} exec /usr/bin/podman "$@"\n`;
+    const script = `#!/bin/sh\nCONTAINERS_STORAGE_CONF=${storage} CONTAINERS_CONF=${containers} exec ${installed} "$@"\n`;
     writeFileSync(join(programs, name), script);
     chmodSync(join(programs, name), 0o755);
   }

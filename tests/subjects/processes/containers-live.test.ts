@@ -58,6 +58,7 @@ describeContainers('containers', () => {
     );
   }, 60_000);
 
+  // `podman kill` disables the restart policy in Podman 5, as `docker kill` does. Podman 4.3 does not save that state.
   it('are still restarted by the engine after a resume from SIGSTOP', async () => {
     const name = 'tikv-20162';
     own.run(name, ['/bin/bash:/tikv-server:ro'], ['/tikv-server', '-c', serve], ['--restart=always']);
