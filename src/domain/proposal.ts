@@ -167,3 +167,6 @@ export const basisText = (basis: Basis): string =>
 
 /** Whether an answer to it covers all that the card shows. */
 export const hasCard = (basis: Basis): boolean => basis.some(({ compare }) => compare === 'shown');
+
+/** Returns the name under which policy knows an action. For step `name/2` of a playbook, that is the playbook's name. */
+export const approvedAs = (action: string | null): string | null => action?.replace(/\/\d+$/, '') ?? null;

@@ -1,7 +1,8 @@
 import type { ErrorCode } from '../domain/errors.js';
 import type { Target } from '../domain/ids.js';
 import type { Ruling } from '../domain/proposal.js';
-import { type Autonomy, approvedAs, type PolicyFile, type PreApproval } from './policy-file.js';
+import { approvedAs } from '../domain/proposal.js';
+import type { Autonomy, PolicyFile, PreApproval } from './policy-file.js';
 
 export interface ApprovalInput {
   readonly step: { readonly action: string | null; readonly target: Target };

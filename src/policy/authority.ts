@@ -1,6 +1,7 @@
 import type { ApprovalNeed } from '../domain/approval.js';
 import type { RulingKind, Step } from '../domain/proposal.js';
-import { type Autonomy, approvedAs } from './policy-file.js';
+import { approvedAs } from '../domain/proposal.js';
+import type { Autonomy } from './policy-file.js';
 
 /** What a role may be given: steps that can be taken back (or take nothing away), others, and the doubtful. */
 export const APPROVABLE = ['reversible', 'irreversible', 'unproven'] as const;

@@ -2,7 +2,15 @@ import type { Cause } from '../domain/cause.js';
 import type { ErrorCode } from '../domain/errors.js';
 import type { Instant } from '../domain/ids.js';
 import type { Phase } from '../domain/phases.js';
-import { type Basis, type BasisFact, type Ruling, type RulingKind, type Step, worst } from '../domain/proposal.js';
+import {
+  approvedAs,
+  type Basis,
+  type BasisFact,
+  type Ruling,
+  type RulingKind,
+  type Step,
+  worst,
+} from '../domain/proposal.js';
 import type { Call } from '../domain/query.js';
 import type { Verdict } from '../domain/reading.js';
 import { ofStep } from '../domain/rest-of-plan.js';
@@ -12,7 +20,7 @@ import { type Classification, classify, type Rules } from './classify.js';
 import { describePart } from './display.js';
 import { liesWithin } from './impaired.js';
 import { inOwnNames } from './names.js';
-import { type Autonomy, approvedAs, type PolicyFile, type Rate } from './policy-file.js';
+import type { Autonomy, PolicyFile, Rate } from './policy-file.js';
 import { askQuorum, whyUnreadable } from './quorum.js';
 import type { QuorumPicture } from './quorum-picture.js';
 import { reachOf } from './reach.js';

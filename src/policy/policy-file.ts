@@ -31,9 +31,6 @@ export interface PreApproval {
   readonly evenIfUnreadable?: boolean;
 }
 
-/** What is approved for a step: the playbook `free-disk-space` for its second step `free-disk-space/2`. */
-export const approvedAs = (action: string | null): string | null => action?.replace(/\/\d+$/, '') ?? null;
-
 /** At most `times` runs for each target within `withinMs`. */
 export interface Rate {
   readonly times: number;

@@ -11,6 +11,7 @@ import { inMarkdown } from '../../src/domain/text/markdown.js';
 import type { Pending } from '../../src/domain/ticket.js';
 import type { Judgement } from '../activity-contract.js';
 import { judgingOf } from '../activity-options.js';
+import { checkActLimit } from './act-limit.js';
 import { settleAmendment } from './amend.js';
 import { escalate } from './escalate.js';
 import type { Inbox } from './messages.js';
@@ -38,8 +39,13 @@ export async function judgeProposal(run: TicketRun, inbox: Inbox): Promise<void>
   });
   noteProposal(run, { ruling: judged.ruling.kind });
   if (first) run.happen({ type: 'proposed', proposal: judged.proposal });
-  const missing = upstreamOf(run, judged);
+  const overLimit = findOverLimit(run, judged);
+  const missing = [...upstreamOf(run, judged), ...overLimit];
   if (settleAmendment(run, inbox, { judged, missing })) return tellRuling(run, judged);
+  if (overLimit.length > 0 && run.ticket.spent.acts >= run.ticket.limits.acts) {
+    dropProposal(run, { end: 'not-run', note: overLimit.join() });
+    return escalate(run, `#${pending.proposal.number} cannot run: ${overLimit.join()}`);
+  }
   if (missing.length > 0) return sendBack(run, missing);
   tellRuling(run, judged);
   const words = `${judged.ruling.kind}: ${judged.ruling.reason}`;
@@ -56,6 +62,12 @@ export async function judgeProposal(run: TicketRun, inbox: Inbox): Promise<void>
     case 'forbidden':
       return forbid(run, words);
   }
+}
+
+/** Nobody is asked to approve a plan that the limit of acts would stop. */
+function findOverLimit(run: TicketRun, { ruling, proposal }: Judgement): readonly string[] {
+  const why = ruling.kind === 'forbidden' ? null : checkActLimit(run, proposal.steps);
+  return why !== null && patched('act-limit-before-approval') ? [why] : [];
 }
 
 /** Judged in another run, it was reset since: whatever was answered to it before names an id that is no more. */

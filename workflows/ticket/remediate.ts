@@ -4,6 +4,7 @@ import { afterRan, restOf } from '../../src/domain/rest-of-plan.js';
 import { noteApplied } from '../../src/domain/undo.js';
 import type { StepRef } from '../activity-contract.js';
 import { deskwork } from '../activity-options.js';
+import { checkActLimit } from './act-limit.js';
 import type { StepEnd } from './act-once.js';
 import { escalate } from './escalate.js';
 import { dropProposal } from './pending.js';
@@ -20,15 +21,15 @@ const MAX_REJUDGED = 5;
 export async function remediate(run: TicketRun): Promise<void> {
   const { pending } = run.ticket;
   if (!pending) return run.move('notRun', 'nothing is pending');
-  const acts = pending.proposal.steps.filter(({ isCheck }) => !isCheck).length;
-  if (run.ticket.spent.acts + acts > run.ticket.limits.acts) {
+  const overLimit = checkActLimit(run, pending.proposal.steps);
+  if (overLimit !== null) {
     dropProposal(run, { end: 'not-run', note: 'over the limit of acts' });
-    return escalate(run, `the limit of ${run.ticket.limits.acts} acts is reached`);
+    return escalate(run, overLimit);
   }
   for (const [index, step] of pending.proposal.steps.entries()) {
     if (run.wish?.stopsPlan) return stopPlan(run, index, stoppedBy(run.wish, index + 1, pending.proposal.steps.length));
     const number = index + 1;
-    const end = await runStep(run, pending, { step, number });
+    const end = await runStep(run, pending, { step, number, earlier: pending.proposal.steps.slice(0, index) });
     if (end.kind !== 'applied') return stopPlan(run, index, end);
     run.change(noteApplied(run.ticket, { permit: pending, step, number, at: run.now() }));
   }

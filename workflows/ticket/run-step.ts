@@ -1,10 +1,12 @@
 import { condition } from '@temporalio/workflow';
 import type { Lease } from '../../src/domain/desk.js';
 import { between } from '../../src/domain/ids.js';
+import type { Step } from '../../src/domain/proposal.js';
 import { inMarkdown } from '../../src/domain/text/markdown.js';
 import type { Permit } from '../../src/domain/ticket.js';
 import type { StepRef } from '../activity-contract.js';
 import { deskwork } from '../activity-options.js';
+import { isNewAct } from './act-limit.js';
 import { type AtStep, actOnce, type StepEnd } from './act-once.js';
 import { createSymptomNotifier } from './new-symptoms.js';
 import type { TicketRun } from './run.js';
@@ -13,10 +15,13 @@ import type { TicketRun } from './run.js';
 export interface DueStep extends Pick<AtStep, 'step' | 'undoes'> {
   /** Its place in the plan, from 1. */
   readonly number: number;
+  /** The steps before it in its plan. Omitted for a rollback, where each step is an act. */
+  readonly earlier?: readonly Step[];
 }
 
 /** Gate and act for one step, under what the plan was permitted by. */
-export async function runStep(run: TicketRun, permit: Permit, { step, number, undoes }: DueStep): Promise<StepEnd> {
+export async function runStep(run: TicketRun, permit: Permit, due: DueStep): Promise<StepEnd> {
+  const { step, number, undoes, earlier = [] } = due;
   const attempt = undoes ? 'undo' : 1;
   const ref: StepRef = {
     ticket: run.ticket.id,
@@ -33,7 +38,7 @@ export async function runStep(run: TicketRun, permit: Permit, { step, number, un
     run.change({
       firstActAt: firstActAt ?? run.now(),
       lastActAt: run.now(),
-      spent: { ...spent, acts: spent.acts + 1 },
+      spent: { ...spent, acts: spent.acts + Number(isNewAct(step, earlier)) },
     });
   run.isActing = true;
   try {

@@ -1,0 +1,58 @@
+import { describe, expect, it } from '@jest/globals';
+import { MESSAGES } from '../../../workflows/contract.js';
+import { withTemporal } from '../../support/temporal.js';
+import { activityDoubles, noCounts, ticketInput } from '../ticket-double.js';
+import { asked, closeByHand, inPhase, moves, trail, withTicket } from '../ticket-run.js';
+
+const temporal = withTemporal();
+
+/** Activities whose policy decision expands the plan to one step for each action, and asks for approval. */
+function planOf(actions) {
+  const counts = noCounts();
+  const activities = activityDoubles(counts);
+  const { judge } = activities;
+  activities.judge = async (input) => {
+    const { proposal, ...judged } = await judge(input);
+    const steps = actions.map((action, at) => ({ ...proposal.steps[0], action, target: `tikv-2 rule ${at}` }));
+    return { ...judged, ruling: { kind: 'needs-approval', reason: 'ask' }, proposal: { ...proposal, steps } };
+  };
+  return { counts, activities };
+}
+
+describe('the limit of acts', () => {
+  it.each([
+    ['ten steps of one action', Array(10).fill('delete-filter-rule')],
+    ['a playbook of six steps', [1, 2, 3, 4, 5, 6].map((step) => `free-disk-space/${step}`)],
+  ])('counts %s as one act, and runs them all', async (_, actions) => {
+    const { counts, activities } = planOf(actions);
+    let spent = 0;
+    activities.archive = async ({ ticket }) => {
+      spent = ticket.spent.acts;
+      return { path: 'tickets/tikv-1.md' };
+    };
+    await withTicket(temporal, { activities }, async (ticket) => {
+      const { proposal, basisHash } = await asked(ticket);
+      const answer = { proposal: proposal.id, basisHash, answer: 'approve', by: 'ana', note: 'go' };
+      await ticket.executeUpdate(MESSAGES.decide, { args: [answer] });
+      await inPhase(ticket, 'resolved');
+      await ticket.result();
+    });
+    expect({ ran: counts.acts, spent }).toEqual({ ran: actions.length, spent: 1 });
+  });
+
+  it.each([
+    ['five different actions', ['a', 'b', 'c', 'd', 'e'], 4],
+    ['five free-form commands', Array(5).fill(null), 4],
+    ['any plan once no act is left', ['start-store'], 0],
+  ])('asks nobody to approve %s, and runs nothing', async (_, actions, acts) => {
+    const { counts, activities } = planOf(actions);
+    await withTicket(temporal, { activities, input: ticketInput({}, { acts }) }, async (ticket) => {
+      await inPhase(ticket, 'escalated');
+      const events = await trail(ticket);
+      expect(moves(events)).not.toContain('needsPerson');
+      expect(JSON.stringify(events)).toContain(`limit of ${acts} acts`);
+      await closeByHand(ticket);
+    });
+    expect(counts.acts).toBe(0);
+  });
+});
