@@ -43,7 +43,8 @@ preApproved:
   - action: restore-leader-weight
     agent: on-call-triage
     max: 2 per target per 1h
-  # A rule that comes back a second time is somebody's: the target is the rule, so a person hears of it then.
+  # Covers only a rule that is measured to block members and that keeps no other address out. The rate applies to each rule, so a
+  # person is asked about one that keeps coming back. Outside a lab such a rule may be deliberate: leave these two entries out.
   - action: delete-filter-rule
     agent: on-call-triage
     max: 2 per target per 1h

@@ -5,12 +5,12 @@ import { removeTree } from './mounts.js';
 import { system } from './system.js';
 
 /** Another name for another content: machines keep their changes against exactly one root file system. */
-const NAME = 'debian-bookworm-3';
+const NAME = 'debian-bookworm-4';
 
 /** Beside Debian's smallest system: what hosts of a cluster have, what Medic and Ansible work with, and the libraries of Node.js. */
 const PACKAGES = [
   ...['systemd', 'systemd-sysv', 'dbus', 'openssh-server', 'sudo', 'tcsh', 'zsh'],
-  ...['iproute2', 'iptables', 'procps', 'curl', 'python3', 'libstdc++6', 'libatomic1'],
+  ...['iproute2', 'iptables', 'nftables', 'procps', 'curl', 'python3', 'libstdc++6', 'libatomic1'],
 ];
 
 /** What each machine needs only once, and what would wait for a network or a screen that no machine has. */

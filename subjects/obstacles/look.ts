@@ -1,20 +1,27 @@
 import { instant } from '../../src/domain/ids.js';
-import type { ShellCall } from '../../src/domain/query.js';
 import { gap, known, type Reading } from '../../src/domain/reading.js';
 import { collect, whyNoExit } from '../../src/host/collect.js';
 import type { Host } from '../../src/host/host.js';
 import type { Service } from '../processes/manager.js';
-import { lossyNftRulesIn, NFT } from './nft-rule.js';
-import { askForStrays, askHostState, askNft, fullVolume, type HostState, hostStateIn } from './state.js';
+import { NFT } from './firewall/nftables.js';
+import { measureTraffic } from './measure-traffic.js';
+import { END_OF_READING, hasNft, parseNetworkReading } from './network-reading.js';
+import { LIST_QUEUES } from './queue.js';
+import { buildRoutesCommand } from './routes.js';
+import { askForStrays, askHostState, askNft, fullVolume, type HostState, hostStateIn, listIptables } from './state.js';
+import type { Connection, Member, NetworkReading } from './traffic.js';
 import { straysIn } from './volume.js';
 
 export interface StateLook {
   readonly services: readonly Service[];
   /** What they run, as `ps` names it. */
   readonly programs: readonly string[];
+  readonly members: readonly Member[];
+  /** The connections that the cluster needs. */
+  readonly connections: readonly Connection[];
   /**
-   * Those that have not shown their packet filter, to be kept from look to look: each refusal of `sudo` stands in the log of its host, so
-   * they are asked without it from then on.
+   * The commands that `sudo` has refused, by host. The caller keeps this between calls: each refusal is logged on the host, so Medic does
+   * not ask again.
    */
   readonly refused: Set<string>;
   /** By their names. */
@@ -24,36 +31,105 @@ export interface StateLook {
   readonly signal?: AbortSignal;
 }
 
-const MAX_BYTES = 512 * 1024;
+/** A node of a large Kubernetes cluster has tens of thousands of rules. */
+const MAX_BYTES = 8 * 1024 * 1024;
+const SUDO_REFUSAL = /^(sudo: (a password|a terminal)|Sorry, user |\S+ is not (in the sudoers|allowed to))/m;
 
-/** Asks each host once, all at the same time; by the names of the hosts. */
+interface HostReading {
+  readonly state: HostState;
+  readonly network: NetworkReading;
+}
+
+/** Reads the state of each host, all at the same time, and measures traffic between members. Returns the states by host name. */
 export async function lookAtHostStates(look: StateLook): Promise<Readonly<Record<string, Reading<HostState>>>> {
-  const oneOfEach = new Map(look.services.map((service) => [service.host, service]));
+  const services = new Map(look.services.map((service) => [service.host, service]));
+  const read = await Promise.all(
+    [...services].map(async ([host, service]) => [host, await readHost(look, service)] as const),
+  );
+  const traffic = await measureTraffic({
+    members: look.members,
+    connections: orderByTrouble(look.connections, read),
+    readings: new Map(read.flatMap(([host, reading]) => (reading.known ? [[host, reading.value.network]] : []))),
+    run: async (host, command) => {
+      const answer = await run(look, host, command);
+      return answer.ok ? answer.output : null;
+    },
+    readAgain: async (host) => {
+      const service = services.get(host);
+      return service ? readCounters(look, service) : null;
+    },
+  });
   return Object.fromEntries(
-    await Promise.all([...oneOfEach].map(async ([host, service]) => [host, await ask(look, service)])),
+    read.map(([host, reading]) => [
+      host,
+      reading.known ? { ...reading, value: { ...reading.value.state, traffic: traffic.get(host) } } : reading,
+    ]),
   );
 }
 
-async function ask(
-  { hosts, programs, refused, timeoutMs, clock, signal }: StateLook,
-  service: Service,
-): Promise<Reading<HostState>> {
-  const { host: name, sudo } = service;
+async function readHost(look: StateLook, service: Service): Promise<Reading<HostReading>> {
+  const { host } = service;
+  const seen = { at: instant(look.clock()), source: host };
+  const state = askHostState(withSudoIfAllowed(look, service), look.programs).command;
+  const routes = buildRoutesCommand(look.members.map(({ address }) => address));
+  const answer = await run(look, host, `${state}; ${routes}; ${LIST_QUEUES}; echo ${END_OF_READING}`);
+  if (!answer.ok) return gap(answer.failure, seen);
+  if (SUDO_REFUSAL.test(answer.output)) look.refused.add(host);
+  const network = parseNetworkReading(answer.output, await readNft(look, service, answer.output));
+  const parsed = hostStateIn(answer.output);
+  const full = fullVolume(parsed);
+  const found = full && (await run(look, host, askForStrays(host, full).command));
+  return known(
+    { state: { ...parsed, ...(found?.ok && full && { strays: straysIn(found.output, full) }) }, network },
+    seen,
+  );
+}
+
+async function readCounters(look: StateLook, service: Service): Promise<NetworkReading | null> {
+  const iptables = listIptables(withSudoIfAllowed(look, service));
+  const answer = await run(
+    look,
+    service.host,
+    `sleep 0.5; ${iptables}; ls ${NFT}; ${LIST_QUEUES}; echo ${END_OF_READING}`,
+  );
+  return answer.ok ? parseNetworkReading(answer.output, await readNft(look, service, answer.output)) : null;
+}
+
+/** Returns the nftables listing; `null` if the host has no `nft`, or if the listing failed or was cut. */
+async function readNft(look: StateLook, service: Service, output: string): Promise<string | null> {
+  const key = `${service.host} nft`;
+  if (!hasNft(output) || look.refused.has(key)) return null;
+  const answer = await run(look, service.host, `${askNft(service).command} && echo ${END_OF_READING}`);
+  if (answer.ok && SUDO_REFUSAL.test(answer.output)) look.refused.add(key);
+  return answer.ok && answer.output.trimEnd().endsWith(END_OF_READING) ? answer.output : null;
+}
+
+const withSudoIfAllowed = ({ refused }: StateLook, { host, sudo }: Service) => ({
+  host,
+  sudo: sudo && !refused.has(host),
+});
+
+type Answer = { readonly ok: true; readonly output: string } | { readonly ok: false; readonly failure: string };
+
+async function run({ hosts, timeoutMs, signal }: StateLook, name: string, command: string): Promise<Answer> {
   const host = hosts.get(name);
-  const seen = { at: instant(clock()), source: name };
-  if (!host) return gap('there is no way to this host', seen);
-  const run = ({ command }: ShellCall) => collect(host, { command, timeoutMs, maxBytes: MAX_BYTES }, signal);
-  const { outcome, output } = await run(askHostState({ host: name, sudo: sudo && !refused.has(name) }, programs));
-  const showsNft = output.split('\n').includes(NFT) && !refused.has(`${name} nft`);
-  const nft = showsNft ? await run(askNft(service)) : null;
-  const failure = whyNoExit(outcome) ?? (nft && whyNoExit(nft.outcome));
-  if (failure !== null) return gap(failure, seen);
-  const state = hostStateIn(output);
-  if (state.filter === null) refused.add(name);
-  if (nft && nft.outcome.exitCode !== 0) refused.add(`${name} nft`);
-  const filter =
-    nft?.outcome.exitCode === 0 ? [...(state.filter ?? []), ...lossyNftRulesIn(nft.output, output)] : state.filter;
-  const full = fullVolume(state);
-  const strays = full && straysIn((await run(askForStrays(name, full))).output, full);
-  return known({ ...state, filter, ...(strays && { strays }) }, seen);
+  if (!host) return { ok: false, failure: 'there is no way to this host' };
+  // One stream keeps the lines of both in order.
+  const request = { command: `exec 2>&1; ${command}`, timeoutMs, maxBytes: MAX_BYTES };
+  const { outcome, output } = await collect(host, request, signal);
+  const failure = whyNoExit(outcome);
+  return failure === null ? { ok: true, output } : { ok: false, failure };
+}
+
+/** Puts first the connections of the members that the most hosts have trouble reaching. */
+function orderByTrouble(
+  connections: readonly Connection[],
+  read: readonly (readonly [string, Reading<HostReading>])[],
+): readonly Connection[] {
+  const complaints = new Map<string, number>();
+  for (const [, reading] of read)
+    for (const { address } of (reading.known && reading.value.state.roundTrips?.worst) || [])
+      complaints.set(address, (complaints.get(address) ?? 0) + 1);
+  const trouble = ({ from, to }: Connection) => (complaints.get(from.address) ?? 0) + (complaints.get(to.address) ?? 0);
+  return [...connections].sort((a, b) => trouble(b) - trouble(a));
 }

@@ -1,21 +1,63 @@
-/** A queue of a host's network that holds back or loses what it sends. Plain data: pictures hold it. */
-export interface SlowQueue {
+import type { Removal } from './firewall/ruleset.js';
+
+export const LIST_QUEUES = '/sbin/tc -s qdisc show';
+
+/** A `tc` queueing discipline that can delay or drop packets on purpose. */
+export interface Shaper {
   readonly device: string;
-  /** As `tc` takes it: `tbf rate 256Kbit burst 1600b lat 262ms`. */
-  readonly spec: string;
+  /** For example `eth0 tbf rate 256Kbit burst 1600b lat 262ms`. */
+  readonly name: string;
+  /** The delay that `netem` adds to every packet; 0 for other kinds. */
+  readonly delayMs: number;
+  readonly sent: number;
+  readonly dropped: number;
+  readonly overlimits: number;
+  /** Packets that wait in the queue. */
+  readonly backlog: number;
+  /** Only a root `tbf` or `netem` without children can be restored by one command; `null` for any other. */
+  readonly removal: Removal | null;
 }
 
-const QUEUE = /^qdisc (tbf|netem) \S+ dev (\S+) root refcnt \d+ (.*)$/gm;
-/** It becomes part of a command line as it stands. */
-const PLAIN = /^[\w.%: -]+$/;
+const QDISC =
+  /^qdisc (\S+) \S+ dev (\S+) (root|parent \S+) (?:refcnt \d+ )?(.*)\n Sent \d+ bytes (\d+) pkt \(dropped (\d+), overlimits (\d+) .*\n(?: rate .*\n)? backlog \S+ (\d+)p/gm;
 
-/** Those in what `tc qdisc show` printed that are in nobody's way by themselves: Linux makes none of these kinds. */
-export const slowQueuesIn = (output: string): readonly SlowQueue[] =>
-  [...output.matchAll(QUEUE)].flatMap(([, kind, device = '', how = '']) => {
-    const spec = `${kind} ${how.trim()}`;
-    return PLAIN.test(`${device} ${spec}`) ? [{ device, spec }] : [];
+/** These kinds only order packets, and drop them only when the link itself is full. */
+const NOT_SHAPING = /^(noqueue|noop|[pb]fifo\w*|fq|fq_codel|fq_pie|codel|pie|sfq|mq|mqprio|multiq|prio)$/;
+const SAFE_TEXT = /^[\w.%: -]+$/;
+const MS_PER_UNIT: Readonly<Record<string, number>> = { us: 0.001, ms: 1, s: 1_000 };
+
+/** Parses the output of {@link LIST_QUEUES}. Returns `null` if it lists no queue at all, which means that `tc` did not run. */
+export function parseShapers(output: string): readonly Shaper[] | null {
+  const qdiscs = [...output.matchAll(QDISC)];
+  if (qdiscs.length === 0) return null;
+  return qdiscs.flatMap(([, kind = '', device = '', parent, options = '', ...counters]) => {
+    if (NOT_SHAPING.test(kind)) return [];
+    const [sent = 0, dropped = 0, overlimits = 0, backlog = 0] = counters.map(Number);
+    const spec = `${kind} ${options.replace(/ direct_packets_stat \d+/, '')}`.trim();
+    const [, delay = '0', unit = 'ms'] = (kind === 'netem' && / delay ([\d.]+)(us|ms|s)\b/.exec(options)) || [];
+    const hasChildren = qdiscs.some(([, , other, place]) => other === device && /^parent (?!ffff:)/.test(place ?? ''));
+    const isRestorable = parent === 'root' && /^(tbf|netem)$/.test(kind) && SAFE_TEXT.test(`${device} ${spec}`);
+    const removal = { remove: `tc qdisc del dev ${device} root`, restore: `tc qdisc add dev ${device} root ${spec}` };
+    return {
+      device,
+      name: `${device} ${spec}`,
+      delayMs: Number(delay) * (MS_PER_UNIT[unit] ?? 1),
+      sent,
+      dropped,
+      overlimits,
+      backlog,
+      removal: isRestorable && !hasChildren ? removal : null,
+    };
   });
+}
 
-/** Both to be run as root. */
-export const queueDeletionOf = ({ device }: SlowQueue): string => `tc qdisc del dev ${device} root`;
-export const queueInsertionOf = ({ device, spec }: SlowQueue): string => `tc qdisc add dev ${device} root ${spec}`;
+const NOTICEABLE_DELAY_MS = 10;
+
+/** Describes what a shaper did to packets between two readings; `null` if it let them pass. */
+export function describeShaping(before: Shaper, after: Shaper): string | null {
+  if (after.dropped > before.dropped) return `dropped ${after.dropped - before.dropped} packets`;
+  if (after.delayMs >= NOTICEABLE_DELAY_MS && after.sent > before.sent)
+    return `delayed ${after.sent - before.sent} packets by ${after.delayMs} ms`;
+  const isQueueing = after.overlimits > before.overlimits && before.backlog + after.backlog > 0;
+  return isQueueing ? `exceeded its rate ${after.overlimits - before.overlimits} times, with packets waiting` : null;
+}

@@ -1,6 +1,7 @@
 import type { CommandRow, Word } from '../../src/policy/row.js';
 import type { Service } from '../processes/manager.js';
-import { lossyRulesIn } from './filter-rule.js';
+import { readIptablesMatches } from './firewall/iptables-matches.js';
+import { SAFE_NFT_RULE } from './firewall/nftables.js';
 import { RELOAD } from './setting.js';
 import { asideOf, isStray } from './volume.js';
 
@@ -67,9 +68,9 @@ const filterRows = (services: () => readonly Service[]): readonly CommandRow[] =
     program,
     classify({ words }, host) {
       if (words.some(({ dynamic, multi }) => dynamic || multi)) return null;
-      const [, table, verb, chain, spec] = CHANGE.exec(textOf(words)) ?? [];
-      const isLossy = lossyRulesIn(`*${table}\n[0:0] -A ${chain} ${spec}\nCOMMIT`)?.length === 1;
-      if (verb === undefined || !isLossy) return null;
+      const [head, verb] = CHANGE.exec(textOf(words)) ?? [];
+      const rule = words.slice(head?.trimEnd().split(' ').length).map(({ text }) => text);
+      if (verb === undefined || !isDropOrQueueRule(rule)) return null;
       const nodes = nodesOn(services(), host);
       const isDeleted = verb === '-D';
       return {
@@ -81,20 +82,32 @@ const filterRows = (services: () => readonly Service[]): readonly CommandRow[] =
     },
   }));
 
-const CHANGE = /^(?:sudo -n )?iptables -w -t (\w+) (-D|-I) (\w+) (?:\d+ )?(-.*)$/;
+const CHANGE = /^(?:sudo -n )?iptables -w -t \w+ (-D|-I) \w[\w.-]* (?:\d+ )?(?=[-!])/;
+const TARGET_OPTIONS = /^(?: --(?:reject-with|queue-num|queue-balance) [\w:-]+| --queue-(?:bypass|cpu-fanout))*$/;
+
+/** `--modprobe` and its abbreviations would run a program, so a rule that has one is not a plain rule. */
+function isDropOrQueueRule(words: readonly string[]): boolean {
+  const name = readIptablesMatches(words).target?.name ?? '';
+  const options = words.slice(words.lastIndexOf(name) + 1).map((word) => ` ${word}`);
+  const isPlain = words.every((word, at) => words[at - 1] === '--comment' || /^(?!-M|--modp)[\w./:,!=+-]+$/.test(word));
+  return ['DROP', 'REJECT', 'NFQUEUE'].includes(name) && isPlain && TARGET_OPTIONS.test(options.join(''));
+}
 
 /** One rule of nftables, deleted or put back. A handle does not tell whether its rule drops or lets in, so both may cut a host off. */
 const nftRows = (services: () => readonly Service[]): readonly CommandRow[] =>
   ['sudo', 'nft'].map((program) => ({
     program,
     classify({ words }, host) {
-      if (words.some(({ dynamic, multi }) => dynamic || multi) || !NFT_CHANGE.test(textOf(words))) return null;
+      if (words.some(({ dynamic, multi }) => dynamic || multi) || !isNftChange(textOf(words))) return null;
       const nodes = nodesOn(services(), host);
       return { kind: 'mutate', influence: { touches: nodes, takesAway: nodes }, reversible: true, restorative: false };
     },
   }));
 
-const NFT_CHANGE =
-  /^(?:sudo -n )?nft (?:delete rule(?: \w[\w.-]*){3} handle \d+|(?:add|insert) rule(?: [\w!][\w./:,=-]*)+ (?:drop|reject(?: \w[\w-]*)*))$/;
+const NFT_DELETE = /^(?:sudo -n )?nft delete rule(?: \w[\w.-]*){3} handle \d+$/;
+const NFT_ADD = /^(?:sudo -n )?nft (?:add|insert) rule(?: \w[\w.-]*){3} (?!(?:.* )?-)(.*)$/;
+
+const isNftChange = (command: string): boolean =>
+  NFT_DELETE.test(command) || SAFE_NFT_RULE.test(NFT_ADD.exec(command)?.[1] ?? '');
 
 const textOf = (words: readonly Word[]): string => words.map(({ text }) => text).join(' ');

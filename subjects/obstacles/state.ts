@@ -1,20 +1,17 @@
 import type { ShellCall } from '../../src/domain/query.js';
 import type { Service } from '../processes/manager.js';
-import { type FilterRule, lossyRulesIn } from './filter-rule.js';
+import { LIST_NFT, NFT } from './firewall/nftables.js';
 import { ASK_LINKS, FIND_RESETS, type UnsteadyLink, unsteadyLinksIn } from './link.js';
-import { LIST_NFT, NFT } from './nft-rule.js';
 import { ASK_PRESSURE, pressureIn } from './pressure.js';
-import { type SlowQueue, slowQueuesIn } from './queue.js';
 import { ASK_ROUND_TRIPS, type RoundTrips, roundTripsIn } from './round-trips.js';
 import { ASK_SETTINGS, type ChangedSetting, settingsIn } from './setting.js';
+import type { HostTraffic } from './traffic.js';
 import { ASIDE, findStrays, type StrayFile, type Volume, volumesIn } from './volume.js';
 
 /** What on a host may stand between its services and others. Plain data: pictures hold it. */
 export interface HostState {
-  /** Rules that lose packets; `null`: the host does not let us see them. */
-  readonly filter: readonly FilterRule[] | null;
-  /** That slow down what it sends. */
-  readonly queues: readonly SlowQueue[];
+  /** What its firewall and queues do to traffic between members. Omitted in cluster states that earlier releases stored. */
+  readonly traffic?: HostTraffic;
   readonly links: readonly UnsteadyLink[];
   readonly volumes: readonly Volume[];
   /** On the volumes of its data that are nearly full; absent: none is. */
@@ -37,8 +34,12 @@ export const askHostState = (
 ): ShellCall => ({
   kind: 'shell',
   host,
-  command: `ps -ww -o args= -C ${programs.join()}; ${sudo ? 'sudo -n ' : ''}iptables-save -c && echo COMMIT; ls ${NFT}; /sbin/tc qdisc show; ${ASK_ROUND_TRIPS}; ${ASK_PRESSURE}; ${ASK_LINKS}; ${ASK_SETTINGS}; df -Pk`,
+  command: `ps -ww -o args= -C ${programs.join()}; ${listIptables({ sudo })}; ls ${NFT}; /sbin/tc qdisc show; ${ASK_ROUND_TRIPS}; ${ASK_PRESSURE}; ${ASK_LINKS}; ${ASK_SETTINGS}; df -Pk`,
 });
+
+/** `iptables-save` prints nothing for an empty firewall, so the command prints `COMMIT` to show that it ran. */
+export const listIptables = ({ sudo }: Pick<Service, 'sudo'>): string =>
+  `${sudo ? 'sudo -n ' : ''}iptables-save -c && echo COMMIT`;
 
 /** Rules that `iptables-save` does not show; of a host that has `nft`. */
 export const askNft = ({ host, sudo }: Pick<Service, 'host' | 'sudo'>): ShellCall => ({
@@ -76,8 +77,6 @@ export function hostStateIn(output: string): HostState {
   const waiting = pressureIn(output);
   const settings = settingsIn(output);
   return {
-    filter: lossyRulesIn(output),
-    queues: slowQueuesIn(output),
     links: unsteadyLinksIn(output),
     volumes: volumesIn(output).filter(isWorthTelling),
     ...(roundTrips && { roundTrips }),

@@ -6,7 +6,13 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { faultOf } from '../../../chaos/faults.js';
 import { openChaosJournal } from '../../../chaos/journal.js';
 import { healInjection, injectFault } from '../../../chaos/run.js';
+import { addressIn } from '../../../chaos/tikv/connects.js';
 import { snapshotOf } from '../../../chaos/tikv/snapshot.js';
+import { createLocalHost } from '../../../src/host/local.js';
+import { createSshHost } from '../../../src/host/ssh.js';
+import { lookAtHostStates } from '../../../subjects/obstacles/look.js';
+import { listConnections } from '../../../subjects/tikv/observe/connections.js';
+import { ordinaryFirewalls } from '../../../tests/support/firewalls.js';
 import { until } from '../../../tests/support/until.js';
 import type { ClientsReport } from '../../clients/tally.js';
 import type { Lab } from '../../labd/client.js';
@@ -109,6 +115,37 @@ describeMachines('a cluster on machines', () => {
     },
     120_000,
   );
+
+  it('has ordinary firewalls that Medic clears, and one added rule that it blames', async () => {
+    const { pd, stores } = lab.topology();
+    const names = [...pd, ...stores].map(({ name }) => name);
+    const address = (name: string) => addressIn(lab, name).host;
+    const firewalls = Object.values(ordinaryFirewalls(address('tikv-0').replace(/\d+$/, '0/24')));
+    for (const [at, name] of names.entries()) await lab.hosts.run(name, firewalls[at]);
+    const services = names.map((name) => ({ node: name, host: name, name, sudo: true }));
+    const from = createLocalHost({ name: 'local', path: '/usr/bin:/bin' });
+    const hosts = new Map(
+      names.map((name) => [name, createSshHost({ name, address: name, config: sshConfigOf(dir), from })]),
+    );
+    const options = {
+      ...listConnections({ subject: 'tikv', pd, stores }, services),
+      services,
+      hosts,
+      programs: ['tikv-server'],
+    };
+    const findings = async () => {
+      const states = await lookAtHostStates({ ...options, refused: new Set(), clock: Date.now, timeoutMs: 30_000 });
+      expect(names.map((name) => states[name].value.traffic.rulesGap)).toEqual([null, null, null, null]);
+      return names.flatMap((name) => states[name].value.traffic.rules.map((rule) => [name, rule.status, rule.name]));
+    };
+    expect(await findings()).toEqual([]);
+    for (const name of ['tikv-0', 'tikv-1', 'tikv-2']) {
+      const rule = `OUTPUT -d ${address('pd-0')}/32 -j DROP`;
+      await lab.hosts.run(name, `iptables -A ${rule}`);
+      expect(await findings()).toEqual([[name, 'blocks', rule]]);
+      await lab.hosts.run(name, `iptables -D ${rule}`);
+    }
+  }, 120_000);
 
   it('is ended with all its machines', async () => {
     expect(await endMachines(dir)).toBe('ended');

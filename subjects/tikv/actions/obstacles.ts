@@ -2,7 +2,7 @@ import type { Target } from '../../../src/domain/ids.js';
 import { opposite } from '../../../src/domain/reading.js';
 import type { Action, Judged } from '../../protocol.js';
 import { no, unknown, yes } from '../../verdicts/judged.js';
-import { type Obstacle, type ObstacleKind, obstaclesAt } from '../picture/obstacles.js';
+import { checkObstacles, type Obstacle, type ObstacleKind } from '../picture/obstacles.js';
 import type { TikvPicture } from '../picture.js';
 import { asRoot, nodeIn, thingIn } from './on-host.js';
 
@@ -17,25 +17,38 @@ export const deleteQueue = takeAway('delete-queue', 'slow-queue', 'queue');
 
 function takeAway(name: string, kind: ObstacleKind, what: string): Action<TikvPicture> {
   const find = (picture: TikvPicture, target: Target): Obstacle | undefined =>
-    obstaclesAt(picture, nodeIn(target), kind)?.find((one) => targetOf(one) === target);
-  const stands = (picture: TikvPicture, target: Target): Judged => {
-    if (obstaclesAt(picture, nodeIn(target), kind) === null)
-      return unknown(`what stands on the host of ${nodeIn(target)} cannot be seen`);
+    checkObstacles(picture, nodeIn(target), kind).obstacles.find((one) => targetOf(one) === target);
+  const isHarmful = (picture: TikvPicture, target: Target): Judged => {
     const found = find(picture, target);
-    return found ? yes(`the ${what} stands and ${found.words}`) : no(`there is no such ${what} that the cluster minds`);
+    if (found) return yes(`the ${what} harms traffic between members: ${found.evidence}`);
+    const { obstacles, doubt } = checkObstacles(picture, nodeIn(target), kind);
+    if (obstacles.length === 0 && doubt !== null) return unknown(doubt);
+    const shown = obstacles.map((one) => `; \`${one.name}\` is`).join('');
+    return no(`no such ${what} is shown to harm traffic between members${shown}`);
   };
   return {
     name,
     describe: (target) => `delete the ${what} \`${thingIn(target)}\` on the host of ${nodeIn(target)}`,
     cures: [kind],
-    precondition: stands,
-    call: (target, picture) => asRoot(picture, target, find(picture, target)?.remove),
-    inverse(picture, target) {
-      const found = find(picture, target);
-      if (!found) return { kind: 'none', why: `there is no such ${what}` };
-      return { kind: 'restore', describe: 'put it back where it stood', call: asRoot(picture, target, found.restore) };
+    precondition(picture, target) {
+      if (find(picture, target)?.removal === null) return no(`the ${what} cannot be deleted safely`);
+      const harm = isHarmful(picture, target);
+      // Without a measurement there is no command to run, so there is nothing that people could approve.
+      return harm.verdict === 'unknown' ? no(`the ${what} is not shown to do harm: ${harm.reason}`) : harm;
     },
-    isDone: (picture, target) => opposite(stands(picture, target)),
+    askFirst: (picture, target) =>
+      find(picture, target)?.opensPort ? 'deleting the rule opens the port to addresses outside the cluster too' : null,
+    call: (target, picture) => asRoot(picture, target, find(picture, target)?.removal?.remove),
+    inverse(picture, target) {
+      const removal = find(picture, target)?.removal;
+      if (!removal) return { kind: 'none', why: `there is no such ${what}` };
+      return {
+        kind: 'restore',
+        describe: 'put it back where it stood',
+        call: asRoot(picture, target, removal.restore),
+      };
+    },
+    isDone: (picture, target) => opposite(isHarmful(picture, target)),
     timeoutMs: 15_000,
   };
 }

@@ -4,7 +4,7 @@ import type { Judged } from '../../protocol.js';
 import { no, unknown, yes } from '../../verdicts/judged.js';
 import { freeRatioOf } from '../picture/free-space.js';
 import { storeNamed } from '../picture/look-up.js';
-import { type ObstacleKind, obstaclesAt } from '../picture/obstacles.js';
+import { checkObstacles, type ObstacleKind } from '../picture/obstacles.js';
 import { brakesIn, brakeWords, foreignSchedulers } from '../picture/orders.js';
 import { wayOf, wayWords } from '../picture/round-trips.js';
 import { networkTroubleOf, serviceOf, slowRiseOf } from '../picture/trends.js';
@@ -26,10 +26,14 @@ export function networkCalm(picture: TikvPicture, store: Target): Judged {
 /** Nothing of this kind on its host stands between this node and others. */
 export function notInTheWay(picture: TikvPicture, node: Target, kind: ObstacleKind): Judged {
   if (!picture.units) return yes('the nodes of a lab have no hosts of their own');
-  const found = obstaclesAt(picture, node, kind);
-  if (found === null) return unknown(`what stands on the host of ${node} cannot be seen`);
-  const [first] = found;
-  return first ? no(`on ${node} something still ${first.words}`) : yes(`nothing on ${node} stands in the way`);
+  const { obstacles, doubt } = checkObstacles(picture, node, kind);
+  const [first] = obstacles;
+  if (first) return no(`\`${first.name}\` on ${node} still harms traffic: ${first.evidence}`);
+  const traffic = hostStateOf(picture, node)?.traffic;
+  // Once the connections succeed, a rule that Medic cannot evaluate does not keep a repair from being verified.
+  const connects = traffic?.rulesGap === null && traffic.rules.every(({ status }) => status === 'unverified');
+  if (doubt !== null && !(kind === 'packet-filter' && connects)) return unknown(doubt);
+  return yes(`no ${kind === 'packet-filter' ? 'rule' : 'queue'} on ${node} is shown to harm traffic between members`);
 }
 
 /** Packets find their way to the host of a node and back as quickly as to others. Where no kernel tells, nothing speaks against it. */

@@ -11,6 +11,7 @@ import { fleetTikv } from '../fleet.js';
 import { aboutOf } from '../invariants/alerts.js';
 import { endpointsOf, nodeAt } from '../inventory.js';
 import { type ClientsWatch, watchClients } from '../observe/clients.js';
+import { listConnections } from '../observe/connections.js';
 import { discover, unseenInventory } from '../observe/discover.js';
 import { createTikvEyes } from '../observe/eyes.js';
 import { createFleetEyes, type FleetEyes, type FleetEyesOptions, type Found } from '../observe/fleet-eyes.js';
@@ -100,7 +101,14 @@ async function openEyes(
       probe: { reading: () => told()?.probe ?? { ...silent, observedAt: instant(now()) } },
       ...(clients && { clients: { reading: () => told()?.clients ?? silent } }),
       lookOnHosts: (services, signal) =>
-        lookAtHostStates({ ...reached, services, programs: PROGRAMS, refused, signal }),
+        lookAtHostStates({
+          ...reached,
+          ...listConnections(inventory, units),
+          services,
+          programs: PROGRAMS,
+          refused,
+          signal,
+        }),
       ...(sharesMachine && { isBeside: true }),
       isAsked,
       clock: now,

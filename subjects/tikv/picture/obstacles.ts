@@ -1,93 +1,136 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { aimOf } from '../../obstacles/addresses.js';
-import { deletionOf, type FilterRule, insertionOf, ruleWords } from '../../obstacles/filter-rule.js';
-import { queueDeletionOf, queueInsertionOf, type SlowQueue } from '../../obstacles/queue.js';
+import type { Removal } from '../../obstacles/firewall/ruleset.js';
+import type { HostTraffic, RuleFinding } from '../../obstacles/traffic.js';
 import type { TikvPicture } from '../picture.js';
-import { membersOf } from './members.js';
-import { wayOf } from './round-trips.js';
+import { wayOf, wayWords } from './round-trips.js';
 import { hostStateOf } from './volumes.js';
 
-/** `packet-filter`: a rule that loses what the cluster says to itself. `slow-queue`: what slows down all that a host sends. */
+/** `packet-filter`: a firewall rule that blocks connections between members. `slow-queue`: a shaper that delays a host's traffic. */
 export type ObstacleKind = 'packet-filter' | 'slow-queue';
 
-/** Something on the host of a node that stands between it and others. */
+export const OBSTACLE_KINDS: readonly ObstacleKind[] = ['packet-filter', 'slow-queue'];
+
+/** A firewall rule or a queue that is shown to harm traffic between members. */
 export interface Obstacle {
-  readonly kind: ObstacleKind;
+  /** A node on the host that has it. */
   readonly node: Target;
   /** `INPUT -s 10.0.1.4/32 -j DROP`, `host0 tbf rate 256Kbit burst 1600b lat 262ms` */
   readonly name: string;
-  /** Command lines for root. */
-  readonly remove: string;
-  readonly restore: string;
-  /** Between its host and these nodes; `null`: and all others. */
-  readonly others: readonly Target[] | null;
-  /** `drops what comes from tikv-1` */
-  readonly words: string;
+  /** What was measured. */
+  readonly evidence: string;
+  /** The nodes whose connections it harms. */
+  readonly affects: readonly Target[];
+  /** `null` if Medic must not delete it, or could not restore it. */
+  readonly removal: Removal | null;
+  /** True if deleting it also lets in addresses outside the cluster. */
+  readonly opensPort: boolean;
 }
 
-/** What stands in the way of this node, on its own host; `null`: nobody can tell. */
-export function obstaclesAt(picture: TikvPicture, node: Target, kind?: ObstacleKind): readonly Obstacle[] | null {
-  const state = hostStateOf(picture, node);
-  if (!state || (state.filter === null && kind !== 'slow-queue')) return null;
-  const rules = (state.filter ?? []).flatMap((rule) => {
-    if (rule.packets === 0) return [];
-    if (isHeld(rule)) return wayOf(picture, node)?.isSlow ? [heldObstacle(node, rule)] : [];
-    const harm = harmOf(picture, node, rule);
-    return harm === null ? [] : [{ ...ruleObstacle(node, rule), ...harm }];
-  });
-  const all = [...rules, ...state.queues.map((queue) => queueObstacle(node, queue))];
-  return kind === undefined ? all : all.filter((one) => one.kind === kind);
+/** What is known about one kind of obstacle on a node's host. With no obstacle and no doubt, that kind is ruled out there. */
+export interface ObstacleCheck {
+  /** In the order in which they are to be deleted. */
+  readonly obstacles: readonly Obstacle[];
+  /** Why there may be another one; `null` if there is none. */
+  readonly doubt: string | null;
 }
 
-const ruleObstacle = (node: Target, rule: FilterRule): Omit<Obstacle, 'others' | 'words'> => ({
-  kind: 'packet-filter',
-  node,
-  name: ruleWords(rule),
-  remove: deletionOf(rule),
-  restore: insertionOf(rule),
-});
+export function checkObstacles(picture: TikvPicture, node: Target, kind: ObstacleKind): ObstacleCheck {
+  const traffic = hostStateOf(picture, node)?.traffic;
+  if (!traffic) return { obstacles: [], doubt: `the host of ${node} could not be queried` };
+  return kind === 'packet-filter' ? checkRules(picture, node, traffic) : checkQueues(picture, node, traffic);
+}
 
-/** Some program gets each packet first. Most that do so are quick, so it counts only where the way is slow. */
-const isHeld = ({ spec }: FilterRule): boolean => /-j NFQUEUE\b/.test(spec);
+/** Rules are deleted from the last to the first, so that a rollback finds each recorded position valid. */
+function checkRules(picture: TikvPicture, node: Target, { rules, rulesGap }: HostTraffic): ObstacleCheck {
+  const blocking = rules.filter(({ status }) => status === 'blocks').sort((a, b) => b.position - a.position);
+  const unclear =
+    rules.find(({ status }) => status === 'suspected') ?? rules.find(({ status }) => status === 'unverified');
+  return {
+    obstacles: blocking.map((rule) => ({
+      node,
+      name: rule.name,
+      evidence: rule.evidence,
+      affects: rule.connections.flatMap(({ from, to }) => [from, to]),
+      removal: rule.scope === 'other' || isAllowlist(picture, rule) ? null : rule.removal,
+      opensPort: rule.scope === 'ports',
+    })),
+    doubt: rulesGap ?? (unclear ? `the rule \`${unclear.name}\` may apply: ${unclear.evidence}` : null),
+  };
+}
 
-const heldObstacle = (node: Target, rule: FilterRule): Obstacle => ({
-  ...ruleObstacle(node, rule),
-  kind: 'slow-queue',
-  others: null,
-  words: 'hands packets to a program that holds them back',
-});
+/** A rule that closes a port, and that some stores get past, is the end of a list of allowed addresses. */
+function isAllowlist({ units = [], vitals }: TikvPicture, { scope, connections }: RuleFinding): boolean {
+  const hostOf = (name: Target) => units.find((unit) => unit.node === name)?.host;
+  const targets = new Set(connections.map(({ to }) => hostOf(to)));
+  const sources = new Set(connections.map(({ from }) => hostOf(from)));
+  const getsPast = (host?: string) => host !== undefined && !targets.has(host) && !sources.has(host);
+  return scope === 'ports' && targets.size === 1 && vitals.stores.some(({ name }) => getsPast(hostOf(name)));
+}
 
-const queueObstacle = (node: Target, queue: SlowQueue): Obstacle => ({
-  kind: 'slow-queue',
-  node,
-  name: `${queue.device} ${queue.spec}`,
-  remove: queueDeletionOf(queue),
-  restore: queueInsertionOf(queue),
-  others: null,
-  words: 'slows down all that it sends',
-});
+/** A queue is blamed only while it holds packets back and the host's round trips are worse than those of other hosts. */
+function checkQueues(picture: TikvPicture, node: Target, { queues, rulesGap }: HostTraffic): ObstacleCheck {
+  if (queues === null) return { obstacles: [], doubt: `the queues on the host of ${node} could not be read` };
+  const way = wayOf(picture, node);
+  const isHarmed = way !== null && (way.isSlow || way.isLossy);
+  const obstacles = queues.flatMap(({ name, activity, removal }): Obstacle[] =>
+    activity !== null && isHarmed
+      ? [
+          {
+            node,
+            name,
+            evidence: `it ${activity}, and ${wayWords(node, way)}`,
+            affects: [node],
+            removal,
+            opensPort: false,
+          },
+        ]
+      : [],
+  );
+  if (obstacles.length > 0) return { obstacles, doubt: null };
+  if (way !== null && !isHarmed) return { obstacles, doubt: null };
+  const [queue] = queues;
+  const unclear =
+    queue && `\`${queue.name}\` is on the route to other members, and is not shown to delay their traffic`;
+  return { obstacles, doubt: unclear ?? (isHarmed ? rulesGap : null) };
+}
 
-/** Where that stands which harms this node: on its own host if there is anything, else on the first that has something against it. */
+/** Returns the obstacles of one kind, on any host, that harm a node. Those on its own host come first. */
+export function listObstaclesAgainst(picture: TikvPicture, node: Target, kind: ObstacleKind): readonly Obstacle[] {
+  const { units = [] } = picture;
+  const ownHost = units.find((unit) => unit.node === node)?.host;
+  const otherHosts = new Map(units.flatMap((unit) => (unit.host === ownHost ? [] : [[unit.host, unit.node] as const])));
+  return [node, ...otherHosts.values()]
+    .flatMap((at) => checkObstacles(picture, at, kind).obstacles)
+    .filter(({ affects }) => affects.includes(node));
+}
+
+/** Returns the node on whose host to look for what harms this one: where an obstacle is shown, else where a rule may apply. */
 export function whereObstructed(picture: TikvPicture, node: Target): Target {
-  if ((obstaclesAt(picture, node) ?? []).length > 0) return node;
-  const against = ({ others }: Obstacle) => others === null || others.includes(node);
-  return picture.units?.find((unit) => obstaclesAt(picture, unit.node)?.some(against))?.node ?? node;
+  const [shown] = OBSTACLE_KINDS.flatMap((kind) => listObstaclesAgainst(picture, node, kind));
+  if (shown) return shown.node;
+  const mayApply = (at: Target) =>
+    hostStateOf(picture, at)?.traffic?.rules.some(({ connections }) =>
+      connections.some(({ from, to }) => from === node || to === node),
+    );
+  const others = (picture.units ?? []).map((unit) => unit.node);
+  return [node, ...others].find(mayApply) ?? node;
 }
 
-/** `null`: it is no business of the cluster, as the last rule of most filters, which drops what nothing let in. */
-function harmOf(picture: TikvPicture, node: Target, rule: FilterRule): Pick<Obstacle, 'others' | 'words'> | null {
-  const { way, holds } = aimOf(rule);
-  const share = /--probability (\S+)/.exec(rule.spec)?.[1];
-  const what = share === undefined ? 'what' : `${Math.round(100 * Number(share))} % of what`;
-  const does = way === 'from' ? 'comes from' : 'goes to';
-  if (holds === null)
-    return share === undefined
-      ? null
-      : { others: null, words: `drops ${what} ${way === 'from' ? 'it gets' : 'it sends'}` };
-  const others = membersOf(picture).flatMap(({ name, address }) => (name !== node && holds(address) ? [name] : []));
-  if (others.length === 0) return null;
-  const names = others.length > MOST_NAMED ? `${others.length} other nodes` : others.join(', ');
-  return { others, words: `drops ${what} ${does} ${names}` };
-}
+const MAX_LISTED = 40;
 
-const MOST_NAMED = 3;
+/** Returns one line about the rules and queues that harm traffic, or may; no line if there are none. */
+export function summariseObstacles(picture: TikvPicture): readonly string[] {
+  const nodes = [...new Map(picture.units?.map(({ host, node }) => [host, node])).values()];
+  const parts = nodes.flatMap((node) => {
+    const found = OBSTACLE_KINDS.flatMap((kind) => checkObstacles(picture, node, kind).obstacles);
+    const doubtful = hostStateOf(picture, node)?.traffic?.rules.find(({ status }) => status === 'suspected');
+    return [
+      ...found.map(
+        ({ name, removal }) => `\`${node} ${name}\` harms traffic${removal ? '' : ' and must not be deleted'}`,
+      ),
+      ...(doubtful ? [`\`${node} ${doubtful.name}\` is not checked`] : []),
+    ];
+  });
+  const more = parts.length > MAX_LISTED ? `; and ${parts.length - MAX_LISTED} more` : '';
+  return parts.length === 0 ? [] : [`firewalls and shapers: ${parts.slice(0, MAX_LISTED).join('; ')}${more}`];
+}

@@ -5,6 +5,7 @@ import type { ScoreRise, Store, TikvPicture } from '../picture.js';
 import { clientsLine } from './clients.js';
 import { doesAnswer } from './look-up.js';
 import { mixedVersions } from './maintenance.js';
+import { summariseObstacles } from './obstacles.js';
 import { brakesIn, brakeWords, foreignSchedulers } from './orders.js';
 import { pdOpinionOf } from './pd-opinion.js';
 import { isUnchecked, membersInQuorum, memberWords, pdMajority } from './pd-quorum.js';
@@ -14,7 +15,7 @@ import { reachWords, regionsHave } from './words.js';
 /** Stores that are spelled out; a cluster with more troubles has one trouble above them. */
 const MOST_STORES = 6;
 
-/** The picture in at most 12 lines, the first one being the headline. */
+/** Summarises the cluster state in a few lines. The first is the headline. */
 export function summaryOf(picture: TikvPicture): readonly string[] {
   const troubled = picture.vitals.stores.filter((store) => !isInOrder(picture, store) && !isOnlyUntold(picture, store));
   return [
@@ -26,6 +27,7 @@ export function summaryOf(picture: TikvPicture): readonly string[] {
     probeLine(picture),
     ...signsLine(picture),
     ...closedLine(picture),
+    ...summariseObstacles(picture),
   ];
 }
 

@@ -1,8 +1,9 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { Call } from '../../../src/domain/query.js';
 import { counted } from '../../../src/domain/story.js';
-import { type FilterRule, lossyRulesIn, ruleWords } from '../../obstacles/filter-rule.js';
-import { LIST_NFT, lossyNftRulesIn } from '../../obstacles/nft-rule.js';
+import { parseIptables } from '../../obstacles/firewall/iptables.js';
+import { LIST_NFT, parseNftables } from '../../obstacles/firewall/nftables.js';
+import { isDropRule, listRules, type Ruleset } from '../../obstacles/firewall/ruleset.js';
 import type { ProcessManager } from '../../processes/manager.js';
 import { type ProcessStatus, statusWords } from '../../processes/status.js';
 
@@ -13,10 +14,10 @@ export const describeAnswerOf =
   (manager: ProcessManager) =>
   (call: Call, body: string): string | null => {
     if (call.kind === 'http') return call.method === 'GET' ? describeHttp(call.api, call.path, body) : null;
-    const filter = call.command.includes('iptables-save') ? lossyRulesIn(body) : null;
-    if (filter) return filterWords(filter);
-    const ofNft = call.command.endsWith(LIST_NFT) ? lossyNftRulesIn(body) : [];
-    if (ofNft.length > 0) return filterWords(ofNft);
+    const iptables = call.command.includes('iptables-save') ? parseIptables(body) : null;
+    if (iptables) return describeDropRules('iptables', iptables);
+    const nftables = call.command.endsWith(LIST_NFT) ? parseNftables(body) : null;
+    if (nftables?.size) return describeDropRules('nftables', nftables);
     const answer = manager.read(call, body);
     switch (answer?.kind) {
       case 'status':
@@ -37,13 +38,19 @@ function describeHttp(api: string, path: string, body: string): string | null {
   return path.startsWith('/pd/api/v1/store/') ? storeWords(parsed(body)) : null;
 }
 
-/** `1 packet-filter rule that loses packets: INPUT -s 10.0.1.4/32 -j DROP (312 packets)` */
-const filterWords = (rules: readonly FilterRule[]): string =>
-  rules.length === 0
-    ? 'no packet-filter rule that loses packets'
-    : `${counted(rules.length, 'packet-filter rule')} that ${rules.length === 1 ? 'loses' : 'lose'} packets: ${rules
-        .map((rule) => ruleWords(rule) + (rule.packets === null ? '' : ` (${rule.packets} packets)`))
-        .join('; ')}`;
+const MAX_RULES_SHOWN = 3;
+
+/** `iptables has 1 drop rule: INPUT -s 10.0.1.4/32 -j DROP (312 packets)`. Those that have dropped the most come first. */
+function describeDropRules(firewall: string, ruleset: Ruleset): string {
+  const rules = listRules(ruleset)
+    .filter(isDropRule)
+    .sort((a, b) => (b.packets ?? 0) - (a.packets ?? 0));
+  if (rules.length === 0) return `${firewall} lists no drop rule`;
+  const shown = rules
+    .slice(0, MAX_RULES_SHOWN)
+    .map(({ name, packets }) => name + (packets === null ? '' : ` (${packets} packets)`));
+  return `${firewall} has ${counted(rules.length, 'drop rule')}: ${shown.join('; ')}${rules.length > shown.length ? '; ...' : ''}`;
+}
 
 /** `tikv-2 exited 137, died` */
 const nodeWords = (node: Target, status: ProcessStatus | string): string =>

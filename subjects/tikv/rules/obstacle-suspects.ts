@@ -5,7 +5,15 @@ import type { Cure, Suspect } from '../../protocol.js';
 import { open, refuted, supported, undecided } from '../../verdicts/assessment.js';
 import { targetOf } from '../actions/obstacles.js';
 import type { CauseName } from '../causes.js';
-import { type Obstacle, type ObstacleKind, obstaclesAt, whereObstructed } from '../picture/obstacles.js';
+import { doesAnswer, storeNamed } from '../picture/look-up.js';
+import {
+  checkObstacles,
+  listObstaclesAgainst,
+  OBSTACLE_KINDS,
+  type Obstacle,
+  type ObstacleKind,
+  whereObstructed,
+} from '../picture/obstacles.js';
 import { hostStateOf } from '../picture/volumes.js';
 import type { TikvPicture } from '../picture.js';
 import { PROGRAMS } from '../processes.js';
@@ -26,13 +34,14 @@ export function withObstacles(
   const unit = picture.units?.find((one) => one.node === node);
   if (!unit || !picture.hosts) return suspects;
   const look = askHostState(unit, PROGRAMS);
-  const isOfNft = hostStateOf(picture, node)?.filter?.some(({ nft }) => nft);
+  const { obstacles } = checkObstacles(picture, node, 'packet-filter');
+  const isOfNft = obstacles.some(({ removal }) => removal?.remove.startsWith('nft '));
   return [
-    suspectFor('packet-filter', { node, picture, look: isOfNft ? askNft(unit) : look }),
-    suspectFor('slow-queue', { node, picture, look }),
+    suspectFor('packet-filter', { store, node, picture, look: isOfNft ? askNft(unit) : look }),
+    suspectFor('slow-queue', { store, node, picture, look }),
     linkFlapping(unit, picture),
     ...suspects.map((suspect) =>
-      LIKE_ONE.some((name) => name === suspect.cause.class) ? unless(look, { node, suspect }) : suspect,
+      LIKE_ONE.some((name) => name === suspect.cause.class) ? unless(look, { store, node, suspect }) : suspect,
     ),
   ];
 }
@@ -43,12 +52,13 @@ const LIKE_FLAPPING: readonly CauseName[] = LIKE_ONE.filter((name) => name !== '
 /** Refuted while something on that host explains it, and open while its link may go again. */
 const unless = (
   look: ShellCall,
-  { node, suspect }: { readonly node: Target; readonly suspect: TikvSuspect },
+  { store, node, suspect }: { readonly store: Target; readonly node: Target; readonly suspect: TikvSuspect },
 ): TikvSuspect => ({
   ...suspect,
   assess(facts) {
     const assessed = suspect.assess(facts);
-    const found = obstaclesAt(facts.picture, node)?.[0] ?? flappingLinkOf(facts.picture, node);
+    const isObstructed = OBSTACLE_KINDS.some((kind) => listObstaclesAgainst(facts.picture, store, kind).length > 0);
+    const found = isObstructed || flappingLinkOf(facts.picture, node);
     if (assessed.status === 'refuted') return assessed;
     const isFlappingToo = LIKE_FLAPPING.some((name) => name === suspect.cause.class);
     if (!found && isFlappingToo && mayFlap(facts.picture, node))
@@ -60,27 +70,40 @@ const unless = (
 });
 
 const WORDS: Readonly<
-  Record<ObstacleKind, { readonly what: string; readonly action: string; readonly decides: string }>
+  Record<
+    ObstacleKind,
+    { readonly what: string; readonly action: string; readonly decides: string; readonly byHand: string }
+  >
 > = {
   'packet-filter': {
     what: 'packet-filter rule',
     action: 'delete-filter-rule',
-    decides: '`iptables-save -c` as root',
+    decides: '`iptables-save -c` and `nft -a list ruleset` as root',
+    byHand: 'Medic does not delete a rule that also keeps others out: add a rule before it that accepts the member',
   },
-  'slow-queue': { what: 'queue', action: 'delete-queue', decides: '`tc qdisc show`' },
+  'slow-queue': {
+    what: 'queue',
+    action: 'delete-queue',
+    decides: '`tc -s qdisc show`',
+    byHand: 'Medic could not restore this queue, so it does not delete it: raise its rate, or delete it with `tc`',
+  },
 };
 
 const MOST_FILES = 3;
+const MAX_OBSTACLES_SHOWN = 3;
 
 interface Place {
+  /** The store that the ticket is about. */
+  readonly store: Target;
+  /** The node on whose host the obstacle is suspected. */
   readonly node: Target;
   readonly picture: TikvPicture;
   readonly look: ShellCall;
 }
 
-function suspectFor(kind: ObstacleKind, { node, picture, look }: Place): TikvSuspect {
+function suspectFor(kind: ObstacleKind, { store, node, picture, look }: Place): TikvSuspect {
   const { what, decides } = WORDS[kind];
-  const found = obstaclesAt(picture, node, kind) ?? [];
+  const found = listForRepair(picture, { store, node, kind });
   const isRule = kind === 'packet-filter' && found.length > 0;
   const origin = isRule ? askWhoFilters(look.host) : null;
   return {
@@ -90,28 +113,68 @@ function suspectFor(kind: ObstacleKind, { node, picture, look }: Place): TikvSus
     assess(facts) {
       const answer = facts.answer(look);
       if (!answer) return open(0.3, 'its host was not queried yet');
-      const now = obstaclesAt(facts.picture, node, kind);
+      const now = listForRepair(facts.picture, { store, node, kind });
       const ids = [answer.evidence.id, facts.pictureId];
-      if (now === null) return undecided(`the host does not show whether there is a ${what}`, `${decides} on ${node}`);
-      if (now.length === 0) return refuted(`no ${what} on ${node} stands in the way`, { against: ids });
+      if (now.length === 0) {
+        const doubt =
+          checkObstacles(facts.picture, node, kind).doubt ?? describeOutsideDoubt(facts.picture, store, kind);
+        if (doubt !== null) return undecided(`not checked: ${doubt}`, `${decides} on ${node}`);
+        return refuted(`no ${what} on ${node} harms its traffic with other members`, { against: ids });
+      }
       const owner = origin && facts.answer(origin);
       const files = owner?.evidence.exit === 0 ? owner.body.trim().split('\n').slice(0, MOST_FILES) : [];
       const by = files.length > 0 ? `; ${files.join(', ')} may put it back` : '';
-      const words = now.map((one) => `on ${node} a ${what} ${one.words}: ${one.name}`).join('; ');
-      return supported(0.97, `${words}${by}`, { for: [...ids, by === '' ? null : (owner?.evidence.id ?? null)] });
+      const because = describeObstacles(kind, now) + by;
+      return supported(0.97, because, { for: [...ids, by === '' ? null : (owner?.evidence.id ?? null)] });
     },
-    ...(found.length > 0 ? { cure: removal(kind, found) } : {}),
+    ...(found.length > 0 && found.every(({ removal }) => removal) ? { cure: planRemoval(kind, found) } : {}),
   };
 }
 
-function removal(kind: ObstacleKind, found: readonly Obstacle[]): Cure {
+/** One plan removes all that harms the store, and all that harms the node whose host is blamed. */
+function listForRepair(
+  picture: TikvPicture,
+  { store, node, kind }: Pick<Place, 'store' | 'node'> & { readonly kind: ObstacleKind },
+): readonly Obstacle[] {
+  const against = listObstaclesAgainst(picture, store, kind);
+  if (!against.some((one) => one.node === node)) return [];
+  return [...checkObstacles(picture, node, kind).obstacles, ...against.filter((one) => one.node !== node)];
+}
+
+/** Only connections between members are measured. A firewall may still be why Medic itself cannot reach a running store. */
+function describeOutsideDoubt(picture: TikvPicture, name: Target, kind: ObstacleKind): string | null {
+  const store = storeNamed(picture, name);
+  if (kind !== 'packet-filter' || !store || !hostStateOf(picture, name)?.traffic?.mayBlockOutsiders) return null;
+  if (store.witness.known && store.witness.value.state !== 'running') return null;
+  const isStatusShut = store.reach.known && !doesAnswer(store.reach.value);
+  const isClientShut = store.clientPort.known && store.clientPort.value.kind !== 'open';
+  return isStatusShut || isClientShut
+    ? `Medic cannot reach a port of ${name}, and its firewall drops some connections from outside the cluster`
+    : null;
+}
+
+function describeObstacles(kind: ObstacleKind, found: readonly Obstacle[]): string {
+  const { what, byHand } = WORDS[kind];
+  const kept = found.filter(({ removal }) => !removal);
+  const shown = [...kept, ...found.filter(({ removal }) => removal)].slice(0, MAX_OBSTACLES_SHOWN);
+  return [
+    ...shown.map(({ node, name, evidence }) => `the ${what} \`${name}\` on ${node} harms traffic: ${evidence}`),
+    ...(found.length > shown.length ? [`${found.length - shown.length} more do the same`] : []),
+    ...(kept.length > 0 ? [byHand] : []),
+  ].join('; ');
+}
+
+function planRemoval(kind: ObstacleKind, found: readonly Obstacle[]): Cure {
   const { what, action } = WORDS[kind];
-  const node = found[0]?.node ?? '';
+  const nodes = [...new Set(found.map(({ node }) => node))].join(', ');
+  const opening = found.some(({ opensPort }) => opensPort)
+    ? 'the port opens to addresses outside the cluster too; '
+    : '';
   return {
-    title: `delete ${found.length === 1 ? `the ${what}` : `${found.length} ${what}s`} on ${node}`,
-    wouldHaveRefuted: `a host of ${node} without a ${what} that meets what the cluster says`,
-    effect: `${node} and the other nodes hear each other as before`,
-    risk: 'if somebody wants it there, that ends; it can be put back as it was',
+    title: `delete ${found.length === 1 ? `the ${what}` : `${found.length} ${what}s`} on ${nodes}`,
+    wouldHaveRefuted: `traffic between members that is unharmed, or no ${what} on ${nodes} that applies to it`,
+    effect: `traffic between ${nodes} and the other nodes flows again`,
+    risk: `${opening}the ${what} may be deliberate, and can be restored as it was`,
     steps: found.map((one) => ({ kind: 'action', action, target: targetOf(one) })),
   };
 }

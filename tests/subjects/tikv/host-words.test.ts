@@ -10,7 +10,8 @@ import { board } from './rule-board.js';
 const STORES = ['tikv-0', 'tikv-1', 'tikv-2', 'tikv-3'];
 const addressOf = (store: string) => `10.0.0.${STORES.indexOf(store)}`;
 const CALM: HostState = {
-  ...hostStateIn('COMMIT\n'),
+  ...hostStateIn(''),
+  traffic: { rules: [], rulesGap: null, mayBlockOutsiders: false, queues: [] },
   roundTrips: { medianMs: 0.1, resending: 0, worst: [] },
   waiting: {},
 };
@@ -80,9 +81,14 @@ describe('what the kernels of the hosts measure', () => {
   });
 
   it('makes a suspect of a program that gets each packet first, where packets are late', () => {
-    const filter = hostStateIn('*filter\n[9:900] -A OUTPUT -o eth0 -j NFQUEUE --queue-num 7\nCOMMIT').filter;
+    const queue = {
+      name: 'OUTPUT -o eth0 -j NFQUEUE --queue-num 7',
+      activity: 'handed 9 packets to a program',
+      removal: null,
+    };
+    const traffic = { ...CALM.traffic, queues: [queue] };
     const found = (ms: number) =>
-      board(toldBy({ 'tikv-2': { filter, roundTrips: { medianMs: ms, resending: 0, worst: [] } } }), [LOOK]);
+      board(toldBy({ 'tikv-2': { traffic, roundTrips: { medianMs: ms, resending: 0, worst: [] } } }), [LOOK]);
     expect(found(102)['slow-queue/tikv-2']).toMatchObject({ status: 'supported' });
     expect(found(0.1)['slow-queue/tikv-2']).toMatchObject({ status: 'refuted' });
   });

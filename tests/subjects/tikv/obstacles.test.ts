@@ -1,7 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { askHostState, askWhoResets, hostStateIn } from '../../../subjects/obstacles/state.js';
 import { ACTIONS } from '../../../subjects/tikv/actions.js';
+import { notInTheWay } from '../../../subjects/tikv/causes/trend-signs.js';
 import { CAUSES } from '../../../subjects/tikv/causes.js';
+import { summaryOf } from '../../../subjects/tikv/picture/summary.js';
 import type { TikvPicture } from '../../../subjects/tikv/picture.js';
 import { PROGRAMS } from '../../../subjects/tikv/processes.js';
 import { storeSuspects } from '../../../subjects/tikv/rules/store-suspects.js';
@@ -11,80 +13,118 @@ import { board } from './rule-board.js';
 
 const UNITS = ['tikv-1', 'tikv-2'].map((node) => ({ node, host: `host-of-${node}`, name: 'tikv-20160', sudo: true }));
 
-/** As `iptables-save -c` and `df` show them. */
-const shown = (...rules: readonly string[]) =>
-  ['tikv-server --data-dir /data/tikv', '*filter', ...rules, 'COMMIT', '/dev/b 1000000 960000 40000 96% /data'].join(
-    '\n',
-  );
-const LAST = '[99:999] -A INPUT -j DROP';
-const CUT = '[12:720] -A INPUT -s 10.0.0.1/32 -j DROP';
+/** As `ps` and `df` show them. */
+const SHOWN = 'tikv-server --data-dir /data/tikv\n/dev/b 1000000 960000 40000 96% /data';
+const CLEAR = { rules: [], rulesGap: null, mayBlockOutsiders: false, queues: [] };
+const CUT = {
+  name: 'INPUT -s 10.0.0.1/32 -j DROP',
+  position: 2,
+  status: 'blocks',
+  connections: [{ from: 'tikv-1', to: 'tikv-2' }],
+  evidence: 'the connection times out',
+  scope: 'members',
+  removal: { remove: 'iptables -D', restore: 'iptables -I' },
+};
+const hostState = (traffic = {}, output = SHOWN) => ({ ...hostStateIn(output), traffic: { ...CLEAR, ...traffic } });
 
-/** tikv-2 is silent to PD; what its host shows is `output`. */
-function cutOff(output: string, strays: readonly { path: string; bytes: number }[] = []): TikvPicture {
+/** tikv-2 is silent to PD, and its host is in this state. */
+function cutOff(state = hostState()): TikvPicture {
   const silent = pdStore('3', { state: 'Disconnected', lastHeartbeat: secondsAgo(9), address: '10.0.0.2:20160' });
   const picture = withStore(healthy(), 'tikv-2', { pd: silent });
-  const state = { ...hostStateIn(output), strays };
   return {
     ...withStore(picture, 'tikv-1', { pd: pdStore('2', { address: '10.0.0.1:20160' }) }),
     units: UNITS,
-    hosts: { 'host-of-tikv-1': fact(hostStateIn(shown(LAST))), 'host-of-tikv-2': fact(state) },
+    hosts: { 'host-of-tikv-1': fact(hostState()), 'host-of-tikv-2': fact(state) },
   };
 }
 
-const healthyBut = (shownOnHost: string): TikvPicture => cutOff(`${shown(LAST)}\n${shownOnHost}`);
+const healthyBut = (shownOnHost: string): TikvPicture => cutOff(hostState({}, `${SHOWN}\n${shownOnHost}`));
 const look = (node: string) => askHostState({ host: `host-of-${node}`, sudo: true }, PROGRAMS);
 const actionNamed = (name: string) => ACTIONS.find((action) => action.name === name)!;
 
-describe('what stands in the way on a host', () => {
-  it('is named with its place, and explains what only looks like it', () => {
-    const found = board(cutOff(shown(LAST, CUT)), [{ call: look('tikv-2'), exit: 0 }]);
+describe('a firewall rule', () => {
+  const judge = (picture: TikvPicture, node = 'tikv-2') => board(picture, [{ call: look(node), exit: 0 }]);
+  const action = actionNamed('delete-filter-rule');
+  const target = `tikv-2 ${CUT.name}`;
+  const isGone = (picture: TikvPicture) => notInTheWay(picture, 'tikv-2', 'packet-filter').verdict;
+
+  it('that is shown to block a connection is the cause, and explains what only looks like it', () => {
+    const found = judge(cutOff(hostState({ rules: [CUT] })));
     expect(found['packet-filter/tikv-2']).toMatchObject({
       status: 'supported',
-      because: 'on tikv-2 a packet-filter rule drops what comes from tikv-1: INPUT -s 10.0.0.1/32 -j DROP',
+      because: expect.stringContaining(CUT.name),
     });
     expect(found['slow-queue/tikv-2']).toMatchObject({ status: 'refuted' });
     expect(found['link-loss/tikv-2']).toMatchObject({ status: 'refuted' });
   });
 
-  it('is not the last rule of a filter, nor one that has met nothing', () => {
-    const unmet = CUT.replace('[12:720]', '[0:0]');
-    const found = board(cutOff(shown(unmet, LAST)), [{ call: look('tikv-2'), exit: 0 }]);
+  it('is listed in the cluster state, by the target that a model has to name', () => {
+    expect(summaryOf(cutOff(hostState({ rules: [CUT] }))).at(-1)).toContain(`\`${target}\` harms traffic`);
+  });
+
+  it('is ruled out only when every rule was evaluated and none applies', () => {
+    expect(judge(cutOff())['packet-filter/tikv-2']).toMatchObject({ status: 'refuted' });
+    expect(isGone(cutOff())).toBe('yes');
+  });
+
+  it.each([
+    ['the rules could not be read', hostState({ rulesGap: 'no sudo' })],
+    ['a rule may have stopped a connection', hostState({ rules: [{ ...CUT, status: 'suspected' }] })],
+    ['an earlier release stored the cluster state', { ...hostStateIn(SHOWN), filter: [], queues: [] }],
+  ])('is not checked when %s', (_, state) => {
+    const found = judge(cutOff(state));
+    expect(found['packet-filter/tikv-2']).toMatchObject({ status: 'open', decidedBy: expect.any(String) });
+    expect(found['link-loss/tikv-2']).not.toMatchObject({ status: 'refuted' });
+    expect([isGone(cutOff(state)), action.precondition(cutOff(state), target).verdict]).toEqual(['unknown', 'no']);
+  });
+
+  it('is not ruled out when Medic itself cannot reach a running store behind a firewall', () => {
+    const reach = fact({ kind: 'silent', afterMs: 500, connected: false });
+    const behind = (mayBlockOutsiders: boolean) =>
+      judge(withStore(cutOff(hostState({ mayBlockOutsiders })), 'tikv-2', { reach }))['packet-filter/tikv-2'].status;
+    expect([behind(true), behind(false)]).toEqual(['open', 'refuted']);
+  });
+
+  it('is not the cause if it blocks only connections between other nodes', () => {
+    const rule = { ...CUT, connections: [{ from: 'tikv-1', to: 'tikv-0' }] };
+    const picture = cutOff();
+    const found = judge({
+      ...picture,
+      hosts: { ...picture.hosts, 'host-of-tikv-1': fact(hostState({ rules: [rule] })) },
+    });
     expect(found['packet-filter/tikv-2']).toMatchObject({ status: 'refuted' });
   });
 
-  it('may stand on the host of the other side', () => {
-    const picture = cutOff(shown(LAST));
-    const there = fact(hostStateIn(shown('[5:300] -A OUTPUT -d 10.0.0.2/32 -j DROP')));
-    const found = board({ ...picture, hosts: { ...picture.hosts, 'host-of-tikv-1': there } }, [
-      { call: look('tikv-1'), exit: 0 },
-    ]);
-    expect(found['packet-filter/tikv-1']).toMatchObject({
-      because: expect.stringContaining('on tikv-1 a packet-filter rule drops what goes to tikv-2'),
-    });
+  it('may be on the host of the other side', () => {
+    const picture = cutOff();
+    const there = fact(hostState({ rules: [CUT] }));
+    const found = judge({ ...picture, hosts: { ...picture.hosts, 'host-of-tikv-1': there } }, 'tikv-1');
+    expect(found['packet-filter/tikv-1']).toMatchObject({ status: 'supported' });
   });
 
-  it('is taken away one by one, and can be put back where it stood', () => {
-    const action = actionNamed('delete-filter-rule');
-    const target = 'tikv-2 INPUT -s 10.0.0.1/32 -j DROP';
-    const picture = cutOff(shown(LAST, CUT));
+  it('is deleted and restored as root, and only while it blocks', () => {
+    const picture = cutOff(hostState({ rules: [CUT] }));
     expect(action.precondition(picture, target).verdict).toBe('yes');
     expect(action.call(target, picture)).toEqual({
-      ...{ kind: 'shell', host: 'host-of-tikv-2' },
-      command: 'sudo -n iptables -w -t filter -D INPUT -s 10.0.0.1/32 -j DROP',
+      kind: 'shell',
+      host: 'host-of-tikv-2',
+      command: 'sudo -n iptables -D',
     });
-    expect(action.inverse(picture, target)).toMatchObject({
-      call: { command: 'sudo -n iptables -w -t filter -I INPUT 2 -s 10.0.0.1/32 -j DROP' },
-    });
-    const after = cutOff(shown(LAST));
+    expect(action.inverse(picture, target)).toMatchObject({ call: { command: 'sudo -n iptables -I' } });
+    const after = cutOff();
     expect([action.precondition(after, target).verdict, action.isDone(after, target).verdict]).toEqual(['no', 'yes']);
+  });
+
+  it('is never deleted if it is access control, whoever proposes that', () => {
+    expect(action.precondition(cutOff(hostState({ rules: [{ ...CUT, scope: 'other' }] })), target).verdict).toBe('no');
   });
 });
 
 describe('a link that goes again and again', () => {
   const flapping = { device: 'eth0', losses: 4, everyS: 15, steadyS: 6 };
   const withLinks = (links: readonly (typeof flapping)[]): TikvPicture => {
-    const picture = cutOff(shown(LAST));
-    return { ...picture, hosts: { ...picture.hosts, 'host-of-tikv-2': fact({ ...hostStateIn(shown(LAST)), links }) } };
+    const picture = cutOff();
+    return { ...picture, hosts: { ...picture.hosts, 'host-of-tikv-2': fact({ ...hostState(), links }) } };
   };
   const asked = [{ call: look('tikv-2'), exit: 0 }];
 
@@ -135,7 +175,10 @@ describe('a link that goes again and again', () => {
 
 describe('a full disk', () => {
   const full = (path: string) => {
-    const picture = cutOff(`${shown(LAST)}\n/dev/a 9000000 1000 8000000 1% /`, [{ path, bytes: 700_000_000 }]);
+    const picture = cutOff({
+      ...hostState({}, `${SHOWN}\n/dev/a 9000000 1000 8000000 1% /`),
+      strays: [{ path, bytes: 700_000_000 }],
+    });
     return withStore(picture, 'tikv-2', { pd: pdStore('3', { available: '1GiB' }) });
   };
   const cureOf = (picture: TikvPicture) =>

@@ -1,0 +1,96 @@
+import { hasFailed, type ProbeResult } from '../connection-probe.js';
+import type { Connection, RuleFinding } from '../traffic.js';
+import type { ConnectionHit } from './connection.js';
+import { isDropRule } from './ruleset.js';
+
+/** A connection that some rule may stop, and what happened when it was tried. */
+export interface Trial extends Connection {
+  readonly hits: readonly ConnectionHit[];
+  /** `null` if it could not be tried. */
+  readonly result: ProbeResult | null;
+}
+
+export interface FindingsInput {
+  readonly trials: readonly Trial[];
+  /** By how much a rule's counter grew during the trials; `null` if the rule has no counter or it was not read again. */
+  readonly growth: (hit: ConnectionHit) => number | null;
+  readonly scope: (hit: ConnectionHit) => RuleFinding['scope'];
+}
+
+interface Judged {
+  readonly trial: Trial;
+  readonly hit: ConnectionHit;
+  readonly status: RuleFinding['status'];
+}
+
+/** Decides what the trials show about each rule. A rule has one finding for each status that it has on some connection. */
+export function judgeRules(input: FindingsInput): readonly (RuleFinding & { readonly host: string })[] {
+  const byRule = new Map<string, Judged[]>();
+  for (const judged of input.trials.flatMap((trial) => judgeTrial(trial, input))) {
+    const key = `${judged.status} ${judged.hit.host} ${judged.hit.rule.name}`;
+    const group = byRule.get(key) ?? [];
+    group.push(judged);
+    byRule.set(key, group);
+  }
+  return [...byRule.values()].flatMap((all) => (all[0] ? [buildFinding(all[0], all, input)] : []));
+}
+
+function judgeTrial(trial: Trial, { growth }: FindingsInput): readonly Judged[] {
+  const { hits, result } = trial;
+  const mark = (list: readonly ConnectionHit[], status: Judged['status']) =>
+    list.map((hit) => ({ trial, hit, status }));
+  if (result === null) return mark(hits, 'unverified');
+  if (!hasFailed(result))
+    return mark(
+      hits.filter((hit) => mayOutlastHandshake(hit, growth(hit))),
+      'unverified',
+    );
+  const blockers = hits.filter(
+    ({ rule, packet, isCertain }) =>
+      isCertain && isDropRule(rule) && packet.stage !== 'data' && (rule.isRandom || result.connected === 0),
+  );
+  const isConfirmed = blockers.some(
+    (hit) =>
+      (result.timedOut > 0 || hit.rule.verdict.kind === 'reject') &&
+      (hit.rule.packets === null || (growth(hit) ?? 0) > 0),
+  );
+  return isConfirmed ? mark(blockers, 'blocks') : mark(hits, 'suspected');
+}
+
+/** After a handshake that succeeded, a rule is cleared by a counter that stayed still, or by applying to the handshake only. */
+function mayOutlastHandshake({ rule, packet, isCertain }: ConnectionHit, growth: number | null): boolean {
+  if (rule.verdict.kind === 'queue') return false;
+  return isCertain || (growth === null ? packet.stage === 'data' || rule.isRandom : growth > 0);
+}
+
+function buildFinding(first: Judged, all: readonly Judged[], input: FindingsInput) {
+  const { host, rule } = first.hit;
+  const trials = [...new Set(all.map(({ trial }) => trial))];
+  const scope = input.scope(first.hit);
+  return {
+    host,
+    name: rule.name,
+    position: rule.position,
+    status: first.status,
+    connections: trials.map(({ from, to }) => ({ from: from.node, to: to.node })),
+    evidence: `${describeTrial(first.trial, trials.length - 1)}, and ${describeCounter(first, input.growth(first.hit))}`,
+    scope,
+    removal: rule.removal,
+  };
+}
+
+function describeTrial({ from, to, result }: Trial, others: number): string {
+  const connection = `${from.node} to ${to.node} on port ${to.port}`;
+  const more = others === 0 ? '' : ` (and ${others} more between members)`;
+  if (result === null) return `the connection from ${connection}${more} could not be tried`;
+  if (!hasFailed(result)) return `the connection from ${connection}${more} succeeds`;
+  const failed = result.refused + result.timedOut;
+  const share = result.connected === 0 ? '' : ` in ${failed} of ${failed + result.connected} attempts`;
+  return `the connection from ${connection}${more} ${result.timedOut > 0 ? 'times out' : 'is refused'}${share}`;
+}
+
+function describeCounter({ status }: Judged, growth: number | null): string {
+  if (growth !== null && growth > 0) return `the rule's counter grew by ${growth} meanwhile`;
+  if (status !== 'blocks') return 'no counter shows whether the rule applies';
+  return growth === null ? 'the rule matches its packets' : 'the rule is next in line to drop its packets';
+}

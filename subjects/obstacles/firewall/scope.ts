@@ -1,0 +1,36 @@
+import type { Member, NetworkReading, RuleFinding } from '../traffic.js';
+import type { ConnectionHit } from './connection.js';
+import { ANY_ADDRESS, ANY_PORT, parseAddressRange, type Range } from './packet.js';
+
+/**
+ * Works out what deleting a rule would let in, by testing the rule against the same packet with every address, or every port, that
+ * is not the cluster's. A rule that drops at random controls nobody's access.
+ */
+export function getScope(
+  { rule, packet }: ConnectionHit,
+  members: readonly Member[],
+  { routes }: NetworkReading,
+): RuleFinding['scope'] {
+  if (rule.isRandom) return 'members';
+  const remote = packet.direction === 'in' ? 'source' : 'destination';
+  const addresses = members.flatMap(
+    ({ address }) => parseAddressRange(routes.get(address)?.address ?? address)?.[0] ?? [],
+  );
+  const outsiders = listGaps(ANY_ADDRESS, [...addresses, packet[remote][0]]);
+  if (outsiders.every((range) => rule.matches({ ...packet, [remote]: range }) === false)) return 'members';
+  const service = packet.stage === 'syn' ? 'destinationPort' : 'sourcePort';
+  const otherPorts = listGaps(
+    ANY_PORT,
+    members.flatMap(({ port, otherPorts: others }) => [port, ...others]),
+  );
+  return otherPorts.every((range) => rule.matches({ ...packet, [service]: range }) === false) ? 'ports' : 'other';
+}
+
+/** Returns the parts of a range that are left when the values are taken out. */
+function listGaps([first, last]: Range, values: readonly number[]): readonly Range[] {
+  const bounds = [first - 1, ...[...values].sort((a, b) => a - b), last + 1];
+  return bounds.slice(1).flatMap((end, at) => {
+    const start = bounds[at] ?? end;
+    return end - start > 1 ? [[start + 1, end - 1] as const] : [];
+  });
+}

@@ -1,0 +1,152 @@
+import { buildProbeCommand, MAX_ATTEMPTS_PER_HOST, type ProbeResult, parseProbeResults } from './connection-probe.js';
+import { type ConnectionHit, mayBlockOutsiders, type Readings, traceConnection } from './firewall/connection.js';
+import { judgeRules, type Trial } from './firewall/findings.js';
+import { listRules } from './firewall/ruleset.js';
+import { getScope } from './firewall/scope.js';
+import { describeShaping, type Shaper } from './queue.js';
+import type { Connection, HostTraffic, Member, NetworkReading, QueueFinding } from './traffic.js';
+
+export interface MeasureOptions {
+  readonly members: readonly Member[];
+  /** The most relevant first, because only {@link MAX_CONNECTIONS} are evaluated. */
+  readonly connections: readonly Connection[];
+  readonly readings: Readings;
+  /** Runs a command on a host and returns its output; `null` if it did not run. */
+  readonly run: (host: string, command: string) => Promise<string | null>;
+  /** Reads a host's counters again, at least half a second after the first reading. */
+  readonly readAgain: (host: string) => Promise<NetworkReading | null>;
+}
+
+/** All connections of a cluster of about 60 stores. */
+const MAX_CONNECTIONS = 4_000;
+/** Enough to see a rule that drops a quarter of the packets, 99 times in 100. */
+const ATTEMPTS_FOR_RANDOM_LOSS = 16;
+
+/**
+ * Measures what each host's firewall and traffic shapers do to connections between members. Only connections that a rule may stop
+ * are tried, and only hosts with such a rule or with a shaper are read a second time, so ordinary hosts cost no further login.
+ */
+export async function measureTraffic(options: MeasureOptions): Promise<ReadonlyMap<string, HostTraffic>> {
+  const { members, connections, readings } = options;
+  const doubtful = connections
+    .slice(0, MAX_CONNECTIONS)
+    .map((connection): Trial => ({ ...connection, hits: traceConnection(connection, readings), result: null }))
+    .filter(({ hits }) => hits.length > 0);
+  const trials = await runTrials(doubtful, options.run);
+  const hits = trials.flatMap((trial) => trial.hits);
+  const later = await readCountersAgain(options, new Set(hits.map(({ host }) => host)));
+  const growth = measureGrowth(later);
+  const scope = (hit: ConnectionHit) => {
+    const reading = readings.get(hit.host);
+    return reading ? getScope(hit, members, reading) : 'other';
+  };
+  const rules = judgeRules({ trials, growth, scope });
+  return new Map(
+    [...readings].map(([host, reading]) => {
+      const own = members.filter((member) => member.host === host);
+      const shapers = findShapers(listShapersOnRoutes(reading, members), later.get(host));
+      const programs = findQueueRules(
+        hits.filter((hit) => hit.host === host),
+        growth,
+      );
+      const traffic: HostTraffic = {
+        rules: rules.flatMap(({ host: where, ...finding }) => (where === host ? [finding] : [])),
+        rulesGap: reading.rulesetGap ?? describeGap(own, reading, connections.slice(MAX_CONNECTIONS)),
+        mayBlockOutsiders: own.some((member) => mayBlockOutsiders(member, reading)),
+        queues: shapers && [...shapers, ...programs],
+      };
+      return [host, traffic];
+    }),
+  );
+}
+
+async function runTrials(trials: readonly Trial[], run: MeasureOptions['run']): Promise<readonly Trial[]> {
+  const results = new Map<Trial, ProbeResult | undefined>();
+  const hosts = new Set(trials.flatMap(({ from }) => from.host ?? []));
+  await Promise.all(
+    [...hosts].map(async (host) => {
+      const probes = planProbes(trials.filter(({ from }) => from.host === host));
+      const output = await run(host, buildProbeCommand(probes));
+      const parsed = output === null ? null : parseProbeResults(output, probes);
+      for (const [at, { trial }] of probes.entries()) results.set(trial, parsed?.[at]);
+    }),
+  );
+  return trials.map((trial) => ({ ...trial, result: results.get(trial) ?? null }));
+}
+
+/** Connections that a rule certainly stops go first. Those beyond the host's limit are not tried. */
+function planProbes(trials: readonly Trial[]) {
+  const isCertain = ({ hits }: Trial) => Number(hits.some((hit) => hit.isCertain));
+  let total = 0;
+  return [...trials]
+    .sort((a, b) => isCertain(b) - isCertain(a))
+    .flatMap((trial) => {
+      const attempts = trial.hits.some(({ rule }) => rule.isRandom) ? ATTEMPTS_FOR_RANDOM_LOSS : 1;
+      total += attempts;
+      return total > MAX_ATTEMPTS_PER_HOST ? [] : [{ trial, address: trial.to.address, port: trial.to.port, attempts }];
+    });
+}
+
+async function readCountersAgain(
+  { members, readings, readAgain }: MeasureOptions,
+  withHits: ReadonlySet<string>,
+): Promise<Readings> {
+  const hosts = [...readings].flatMap(([host, reading]) =>
+    withHits.has(host) || listShapersOnRoutes(reading, members)?.length ? [host] : [],
+  );
+  const later = await Promise.all(hosts.map(async (host) => [host, await readAgain(host)] as const));
+  return new Map(later.flatMap(([host, reading]) => (reading ? [[host, reading]] : [])));
+}
+
+function measureGrowth(later: Readings): (hit: ConnectionHit) => number | null {
+  const counters = new Map(
+    [...later].flatMap(([host, { ruleset }]) =>
+      listRules(ruleset).map(({ name, packets }) => [`${host} ${name}`, packets]),
+    ),
+  );
+  return ({ host, rule }) => {
+    const now = counters.get(`${host} ${rule.name}`) ?? null;
+    return now === null || rule.packets === null ? null : now - rule.packets;
+  };
+}
+
+/** Returns the shapers on the interfaces through which the host reaches members; `null` if that cannot be told. */
+function listShapersOnRoutes(
+  { shapers, routes }: NetworkReading,
+  members: readonly Member[],
+): readonly Shaper[] | null {
+  const devices = members.map(({ address }) => routes.get(address)?.device);
+  const onRoutes = shapers?.filter(({ device }) => devices.includes(device)) ?? null;
+  return onRoutes?.length === 0 && shapers?.length && devices.includes(undefined) ? null : onRoutes;
+}
+
+function findShapers(shapers: readonly Shaper[] | null, later?: NetworkReading): readonly QueueFinding[] | null {
+  if (shapers === null || (shapers.length > 0 && !later?.shapers)) return null;
+  return shapers.flatMap((shaper) => {
+    const after = later?.shapers?.find(({ name }) => name === shaper.name);
+    return after ? [{ name: shaper.name, activity: describeShaping(shaper, after), removal: shaper.removal }] : [];
+  });
+}
+
+function findQueueRules(
+  hits: readonly ConnectionHit[],
+  growth: (hit: ConnectionHit) => number | null,
+): readonly QueueFinding[] {
+  const queueing = hits.filter(({ rule }) => rule.verdict.kind === 'queue');
+  return [...new Map(queueing.map((hit) => [hit.rule.name, hit])).values()].map((hit) => {
+    const packets = hit.isCertain ? (growth(hit) ?? 0) : 0;
+    const activity = packets > 0 ? `handed ${packets} packets to a program` : null;
+    return { name: hit.rule.name, activity, removal: hit.rule.removal };
+  });
+}
+
+function describeGap(
+  own: readonly Member[],
+  { routes }: NetworkReading,
+  skipped: readonly Connection[],
+): string | null {
+  const foreign = own.find(({ address }) => !routes.get(address)?.isLocal);
+  if (foreign) return `${foreign.address} is not an IPv4 address of the host, and other traffic is not evaluated`;
+  const isSkipped = skipped.some(({ from, to }) => own.includes(from) || own.includes(to));
+  return isSkipped ? `only ${MAX_CONNECTIONS} connections between members are evaluated` : null;
+}

@@ -1,0 +1,38 @@
+import { parseIptables } from './firewall/iptables.js';
+import { NFT, parseNftables } from './firewall/nftables.js';
+import { parseShapers } from './queue.js';
+import { parseRoutes } from './routes.js';
+import type { NetworkReading } from './traffic.js';
+
+/** The last line of a command's output, by which Medic sees that the output was not cut. */
+export const END_OF_READING = 'end of network reading';
+
+/** Checks whether the output of the host state command shows that `nft` is installed. */
+export const hasNft = (output: string): boolean => output.split('\n').includes(NFT);
+
+/**
+ * Parses what a host printed about its firewall, queues and routes.
+ *
+ * @param nftOutput - The complete nftables listing; `null` if it was not read.
+ */
+export function parseNetworkReading(output: string, nftOutput: string | null): NetworkReading {
+  const iptables = parseIptables(output);
+  const nftables = nftOutput === null ? null : parseNftables(nftOutput, output);
+  const isWhole = output.trimEnd().endsWith(END_OF_READING);
+  return {
+    ruleset: new Map([...(iptables ?? []), ...(nftables ?? [])]),
+    rulesetGap: isWhole
+      ? describeGap(output, iptables !== null, nftables !== null)
+      : 'the rule set is too large to read',
+    shapers: isWhole ? parseShapers(output) : null,
+    routes: parseRoutes(output),
+  };
+}
+
+function describeGap(output: string, isIptablesRead: boolean, isNftRead: boolean): string | null {
+  const isNftOnly = isNftRead && /iptables-save: (command )?not found/.test(output);
+  if (!isIptablesRead && !isNftOnly) return '`iptables-save -c` could not be run as root';
+  if (hasNft(output) && !isNftRead) return '`nft -a list ruleset` could not be run as root';
+  if (/^# Warning: iptables-legacy tables present/m.test(output)) return 'the host also has iptables-legacy rules';
+  return !isNftRead && /^# Table .* (incompatible|unsupported)/m.test(output) ? 'a table needs `nft` to be read' : null;
+}
