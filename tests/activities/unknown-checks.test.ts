@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { MockActivityEnvironment } from '@temporalio/testing';
+import { DefaultLogger } from '@temporalio/worker';
 import type { Room } from '../../activities/room.js';
 import { createWatch } from '../../activities/watch.js';
 import { correlate } from '../../src/domain/correlation.js';
@@ -41,7 +42,9 @@ async function watch<P>(subject: Subject<P>, ...runs: readonly P[][]): Promise<R
   });
   for (const samples of runs) {
     queue = [...samples];
-    const run = new MockActivityEnvironment().run(() => activities.watch({ subject: subject.name }));
+    const run = new MockActivityEnvironment(undefined, { logger: new DefaultLogger('ERROR') }).run(() =>
+      activities.watch({ subject: subject.name }),
+    );
     await expect(run).rejects.toThrow('no more samples');
   }
   return reports;

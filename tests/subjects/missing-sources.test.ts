@@ -7,12 +7,13 @@ import { ticketId } from '../../src/domain/ids.js';
 import { gap } from '../../src/domain/reading.js';
 import type { Subject } from '../../subjects/protocol.js';
 import { RATE_LIMITER } from '../../subjects/rate-limiter/subject.js';
+import { slotsCovered } from '../../subjects/redis/invariants/slots.js';
 import { REDIS } from '../../subjects/redis/subject.js';
 import { fleetTikv } from '../../subjects/tikv/fleet.js';
 import type { TikvPicture } from '../../subjects/tikv/picture.js';
 import * as limiter from './rate-limiter/pictures.js';
 import * as redis from './redis/pictures.js';
-import { AT, healthy, nothing, REFUSED, withPd, withStore } from './tikv/pictures.js';
+import { AT, fact, healthy, nothing, REFUSED, withPd, withStore } from './tikv/pictures.js';
 
 const TIKV = fleetTikv({ name: 'east', units: () => [], hosts: [] });
 const unavailable = gap(`${NOT_AVAILABLE}Medic has no access`, { at: AT, source: 'test' });
@@ -133,5 +134,19 @@ describe('verifying a Redis repair', () => {
   it('does not trust the cached settings of a server that is down', () => {
     const picture = redis.picture([redis.dead('redis-0', 60)]);
     expect(verify(REDIS, picture, 'setting-changed', 'redis-0 maxmemory').verdict).toBe('unknown');
+  });
+});
+
+describe('a Redis Cluster slot map that still names a dead primary after its replica was promoted', () => {
+  const nodes = [{ id: 'a', address: 'redis-1', role: 'primary', primaryId: null, isFailing: true, slots: 5 }] as const;
+  const checkAfter = (seconds: number) =>
+    slotsCovered.check({
+      ...redis.picture([redis.server('redis-0'), redis.dead('redis-1', seconds)]),
+      cluster: fact({ isOk: true, uncoveredSlots: 5, nodes }),
+    });
+
+  it('is unknown at first, and a violation if it lasts', () => {
+    expect(checkAfter(5)).toMatchObject({ known: false, broken: [] });
+    expect(checkAfter(120).broken).toMatchObject([{ target: 'redis-1', severity: 'critical' }]);
   });
 });

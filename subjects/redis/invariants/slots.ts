@@ -2,7 +2,8 @@ import type { Target } from '../../../src/domain/ids.js';
 import type { Invariant } from '../../protocol.js';
 import { broken, checkOf, type Finding, HOLDS, UNKNOWN } from '../../verdicts/check.js';
 import { failoverOf } from '../picture/failover.js';
-import type { ClusterState, RedisPicture } from '../picture.js';
+import { ageIn, limitsOf, primariesOf } from '../picture/look-up.js';
+import type { ClusterState, RedisPicture, Server } from '../picture.js';
 
 /** Of a Redis Cluster: keys in a slot without an owner can be neither read nor written. */
 export const slotsCovered: Invariant<RedisPicture> = {
@@ -29,7 +30,13 @@ function slotsFinding(picture: RedisPicture, cluster: ClusterState): Finding {
   const { uncoveredSlots, isOk } = cluster;
   if (uncoveredSlots === 0 && isOk) return HOLDS;
   const lost = picture.servers.find(({ name }) => name === lostOwner(picture, cluster));
-  if (lost && failoverOf(picture, lost.set).kind === 'awaited') return UNKNOWN;
+  if (lost && (failoverOf(picture, lost.set).kind === 'awaited' || wasJustReplaced(picture, lost))) return UNKNOWN;
   if (uncoveredSlots > 0) return broken('critical', `${uncoveredSlots} of 16384 slots have no owner`);
   return broken('critical', 'the cluster calls itself down, although each slot has an owner');
+}
+
+/** The other nodes of a cluster learn of a promotion by gossip, so their slot maps lag behind it. */
+function wasJustReplaced(picture: RedisPicture, { set, reach }: Server): boolean {
+  if (!reach.known || reach.value.kind !== 'silent') return false;
+  return primariesOf(picture, set).length > 0 && ageIn(picture, reach.value.since) < limitsOf(picture).failoverMs;
 }
