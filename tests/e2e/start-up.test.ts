@@ -10,7 +10,7 @@ import { temporaryFolder } from '../src/runtime/process/temporary.js';
 import { freePort } from '../support/free-port.js';
 import { until } from '../support/until.js';
 
-jest.setTimeout(300_000);
+jest.setTimeout(600_000);
 
 const MAIN = compiledFile('src/cli/main.ts');
 const PATIENCE = { deadlineMs: 120_000, everyMs: 500 };

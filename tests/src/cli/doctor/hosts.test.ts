@@ -74,6 +74,15 @@ describe('doctor on a host', () => {
     }),
   );
 
+  it.each([
+    ['exit 0', 'ok'],
+    ['[ "$4" != exec ]', 'fix'],
+  ])('checks that sudo allows resuming a container: %s', (allows, state) =>
+    withPrograms({ podman: 'echo running', sudo: `[ "$2" = -l ] || exec podman\n${allows}` }, async (path) => {
+      expect(await look({ sudo: true, containers: 'podman' }, path)).toMatchObject([{ state }]);
+    }),
+  );
+
   it('asks nothing without a transport, and says what ssh says of one that is away', () =>
     withPrograms({ ssh: 'echo "ssh: no route to kv-1" >&2; exit 255' }, async (path) => {
       expect(await look({ transport: 'none' }, path)).toMatchObject([
