@@ -85,7 +85,7 @@ describe('starting with a broken cluster', () => {
     const medic = createMedic({ autonomy: { tikv: 'ask' } });
     const first = await medic.start('up', '--profile', 'fast');
     expect(first.result).toBe('up');
-    expect(await medic.run('chaos', 'inject', 'node_kill')).toMatchObject({ exitCode: 0 });
+    expect(await medic.run('chaos', 'inject', 'node_kill', '--target', 'tikv-1')).toMatchObject({ exitCode: 0 });
     const ticket = await medic.waitForTicket('awaiting-approval');
     await first.stop();
 

@@ -48,7 +48,7 @@ function createSession(place: Place) {
       async () => {
         await meanwhile?.();
         const tickets = await read<readonly { ticket: string; phase: string }[]>('tickets --all');
-        return tickets.find((one) => one.ticket === 'tikv/1' && one.phase === phase);
+        return tickets.find((one) => one.phase === phase)?.ticket;
       },
       PATIENCE,
     );
@@ -64,8 +64,7 @@ const OK_OR_FINDINGS = [EXIT.ok, EXIT.findings];
 export async function runEveryCommand(place: Place): Promise<ReadonlySet<string>> {
   const session = createSession(place);
   await runOffline(session);
-  await handleTicket(session);
-  await reviewTicket(session);
+  await reviewTicket(session, await handleTicket(session));
   await watchOwnCluster(session);
   await practise(session);
   return session.ran;
@@ -92,8 +91,8 @@ async function runOffline({ run, write }: Session): Promise<void> {
   await run('mcp');
 }
 
-/** Takes one ticket from a killed store to its end. */
-async function handleTicket({ run, read, start, waitForPhase, write }: Session): Promise<void> {
+/** Takes one ticket from a killed store to its end, and returns its id. */
+async function handleTicket({ run, read, start, waitForPhase, write }: Session): Promise<string> {
   write('ask.yaml', 'version: 1\nautonomy: {tikv: ask}\n');
   write('plan.yaml', 'title: start it\nsteps: [{action: start-store, target: tikv-1}]\n');
   await start('up --config ask.yaml --profile fast');
@@ -108,36 +107,38 @@ async function handleTicket({ run, read, start, waitForPhase, write }: Session):
   const { injection } = await read<{ injection: { id: string } }>('chaos inject node_kill --target tikv-1');
   await run(`chaos confirm ${injection.id}`);
   await run(`chaos truth ${injection.id}`, [EXIT.findings]);
-  await waitForPhase('awaiting-approval');
+  const ticket = await waitForPhase('awaiting-approval');
   await run('status', [...OK_OR_FINDINGS, EXIT.pending]);
-  await run('show 1', [EXIT.ok, EXIT.pending]);
-  await run('decide 1', [EXIT.pending]);
+  await run(`show ${ticket}`, [EXIT.ok, EXIT.pending]);
+  await run(`decide ${ticket}`, [EXIT.pending]);
   await run('ask tikv-1', OK_OR_FINDINGS);
-  await run('patch 1', 'MEDIC_DECIDE_NOTHING_PENDING');
-  await run('deny 1 --reason test');
-  await run('hint 1 killed');
-  await run('reset 1 --turn 1 --hint again');
+  await run(`patch ${ticket}`, 'MEDIC_DECIDE_NOTHING_PENDING');
+  await run(`deny ${ticket} --reason test`);
+  await run(`hint ${ticket} killed`);
+  await run(`reset ${ticket} --turn 1 --hint again`);
   await waitForPhase('awaiting-approval');
-  await run('amend 1 --file plan.yaml --reason test');
+  await run(`amend ${ticket} --file plan.yaml --reason test`);
   // Medic asks again if a fact has changed since the card was made, which happens on a busy machine.
-  await waitForPhase('resolved', () => run('approve 1 --reason test', [EXIT.ok, EXIT.failure]));
-  await run('watch 1');
+  await waitForPhase('resolved', () => run(`approve ${ticket} --reason test`, [EXIT.ok, EXIT.failure]));
+  await run(`watch ${ticket}`);
   await run(`chaos heal ${injection.id}`);
-  for (const command of ['take', 'abort', 'close']) await run(`${command} 1 --reason test`, 'MEDIC_TICKET_CLOSED');
+  for (const command of ['take', 'abort', 'close'])
+    await run(`${command} ${ticket} --reason test`, 'MEDIC_TICKET_CLOSED');
   await run('down');
+  return ticket;
 }
 
-async function reviewTicket({ run, write }: Session): Promise<void> {
+async function reviewTicket({ run, write }: Session, ticket: string): Promise<void> {
   write('runbook.md', '# Restart a store\n\nStart its unit.\n');
   write('policy.yaml', readFileSync('policies/lab.yaml', 'utf8'));
-  await run('timeline 1');
-  await run('replay 1');
+  await run(`timeline ${ticket}`);
+  await run(`replay ${ticket}`);
   await run('trust');
-  await run('export 1 ticket.medic');
+  await run(`export ${ticket} ticket.medic`);
   await run('import ticket.medic --home imported');
-  await run('whatif 1 --at 1', OK_OR_FINDINGS);
+  await run(`whatif ${ticket} --at 1`, OK_OR_FINDINGS);
   await run('backtest --policy policy.yaml', OK_OR_FINDINGS);
-  await run('prompts diff 1', OK_OR_FINDINGS);
+  await run(`prompts diff ${ticket}`, OK_OR_FINDINGS);
   await run('knowledge add runbook.md');
   await run('knowledge search store');
   await run('knowledge check', OK_OR_FINDINGS);
