@@ -89,10 +89,19 @@ const CHANGES: readonly (readonly [RegExp, Partial<Mutation>])[] = [
   [oneOf('BGSAVE|BGREWRITEAOF|CONFIG REWRITE|CLIENT (UNPAUSE|NO-EVICT)|SCRIPT KILL|FUNCTION KILL'), HARMLESS],
 ];
 
+const SECRET_SETTINGS = ['requirepass', 'masterauth', 'primaryauth', 'tls-key-file-pass', 'tls-client-key-file-pass'];
+
+const matchesSetting = (pattern: string, name: string): boolean =>
+  pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
+
 /** Beside the settings themselves it shows passwords to whoever asks for them, or for all. */
 function configGet(patterns: readonly string[]): CommandClass {
   const isPlain = patterns.every((pattern) => /^[a-z-]+\*?$/i.test(pattern) && pattern.length > 3);
-  const isSecret = patterns.some((pattern) => /^(req|master(a|u|\*)|tls-(c|k|\*)|tls\*|pass)/i.test(pattern));
+  const isSecret = patterns.some(
+    (pattern) =>
+      /^(req|master(a|u|\*)|tls-(c|k|\*)|tls\*|pass)/i.test(pattern) ||
+      SECRET_SETTINGS.some((name) => matchesSetting(pattern.toLowerCase(), name)),
+  );
   return isPlain && !isSecret ? READ : query('it may show passwords');
 }
 
