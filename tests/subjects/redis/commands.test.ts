@@ -18,15 +18,21 @@ const kindOf = (call: Call): string => {
 
 describe('commands of Redis', () => {
   it.each([
+    ['mas*', 'asks: it may show passwords'],
+    ['PRIM*', 'asks: it may show passwords'],
+    ['maxmem*', 'read'],
+  ])('checks what the pattern in CONFIG GET %s matches', (pattern, kind) => {
+    expect(kindOf(typed(`redis-cli -h 10.0.1.4 CONFIG GET '${pattern}'`))).toBe(kind);
+    expect(kindOf(redisCall('cache-1', 'CONFIG', 'GET', pattern))).toBe(kind);
+  });
+
+  it.each([
     ['INFO', 'read'],
     ['slowlog get 10', 'read'],
     ['SLOWLOG RESET', 'mutate'],
     ['CONFIG GET maxmemory', 'read'],
     ['CONFIG GET requirepass', 'asks: it may show passwords'],
-    ['CONFIG GET mas*', 'asks: it may show passwords'],
     ['CONFIG GET primaryauth', 'asks: it may show passwords'],
-    ['CONFIG GET PRIM*', 'asks: it may show passwords'],
-    ['CONFIG GET maxmem*', 'read'],
     ['CONFIG SET maxmemory 0', 'mutate'],
     ['CLIENT LIST', 'read'],
     ['CLIENT KILL ID 7', 'mutate'],
