@@ -49,7 +49,7 @@ const PagerDuty = z
 
 const Target = z.discriminatedUnion('type', [Webhook, Slack, PagerDuty]);
 
-const Medic = z
+export const Medic = z
   .strictObject({
     version: z.literal(1),
     notify: z.array(Target).default([]).superRefine(differ),

@@ -1,0 +1,129 @@
+import { readFileSync } from 'node:fs';
+import type { Command } from '@commander-js/extra-typings';
+import { Client } from '@modelcontextprotocol/sdk/client/index.js';
+import { InMemoryTransport } from '@modelcontextprotocol/sdk/inMemory.js';
+import * as z from 'zod';
+import { EXIT, exitCodeOf } from '../../src/cli/exit-codes.js';
+import { createMcpServer } from '../../src/cli/mcp/server.js';
+import { createProgram } from '../../src/cli/program.js';
+import { Medic } from '../../src/config/medic.js';
+import { ERRORS, type ErrorCode } from '../../src/domain/errors.js';
+import { createTrials } from '../../src/evaluation/run-trial.js';
+import { mainActivities, watchActivities } from '../../src/runtime/worker/parts.js';
+import { registerBudgetMetrics } from '../../src/telemetry/budget-metrics.js';
+import { createMetrics } from '../../src/telemetry/metrics.js';
+import { KNOWN_TYPES } from '../../subjects/list.js';
+import * as workflows from '../../workflows/all.js';
+import { MESSAGES, QUERIES, SEARCH_ATTRIBUTES } from '../../workflows/contract.js';
+import { WORKFLOW_BUNDLE } from './fixtures.js';
+
+/** Lists the public names of the current build. The keys match those of `names.json`. */
+export const CURRENT_NAMES = {
+  commands: () => listCommands(createProgram(unusedDependency()), 'medic'),
+  exitCodes: () => Object.values(EXIT).map(String),
+  errorCodes: () => (Object.keys(ERRORS) as ErrorCode[]).map((code) => `${code} exits ${exitCodeOf(code)}`),
+  metrics: listMetrics,
+  settings: () => listSettings(z.toJSONSchema(Medic, { io: 'input', unrepresentable: 'any' }), ''),
+  mcpTools: listMcpTools,
+  workflowTypes: () => Object.keys(workflows),
+  activities: () =>
+    [mainActivities, watchActivities, createTrials].flatMap((create) => Object.keys(create(unusedDependency()))),
+  signalsAndUpdates: () => Object.values(MESSAGES),
+  queries: () => Object.values(QUERIES),
+  searchAttributes: () => [...SEARCH_ATTRIBUTES],
+  patchIds: listPatchIds,
+  subjectIds: listSubjectIds,
+} satisfies Record<string, () => string[] | Promise<string[]>>;
+
+/**
+ * Returns a placeholder for dependencies that a factory stores but does not use until its product runs. Every property
+ * is another placeholder, except `home`, which factories join into paths.
+ */
+function unusedDependency(): never {
+  const get = (_target: unknown, key: string | symbol): unknown => {
+    if (key === 'home') return '/unused';
+    if (key === Symbol.toPrimitive) return () => 'unused';
+    return key === Symbol.iterator ? () => [].values() : unusedDependency();
+  };
+  return new Proxy(() => unusedDependency(), { get }) as never;
+}
+
+/** Lists a command and its subcommands with their aliases, arguments, flags, choices and environment variables. */
+function listCommands(command: Command, path: string): string[] {
+  const positionals = command.registeredArguments.flatMap(({ required, variadic, argChoices = [] }, index) => {
+    const name = `${path} <argument ${index + 1}>`;
+    const traits = [...(required ? [] : ['is optional']), ...(variadic ? ['repeats'] : []), ...argChoices];
+    return [name, ...traits.map((trait) => `${name} ${trait}`)];
+  });
+  const flags = command.options.flatMap(({ long, short, required, envVar, argChoices = [] }) => [
+    `${path} ${long}${required ? ' <value>' : ''}`,
+    ...(short ? [`${path} ${short}`] : []),
+    ...(envVar ? [`${path} ${long} from ${envVar}`] : []),
+    ...argChoices.map((choice) => `${path} ${long} ${choice}`),
+  ]);
+  const subcommands = command.commands.flatMap((subcommand) =>
+    [subcommand.name(), ...subcommand.aliases()].flatMap((name) =>
+      listCommands(subcommand as Command, `${path} ${name}`),
+    ),
+  );
+  return [path, ...positionals, ...flags, ...subcommands];
+}
+
+function listMetrics(): string[] {
+  const { registry } = createMetrics(unusedDependency());
+  registerBudgetMetrics({ registry, read: unusedDependency() });
+  return registry.getMetricsAsArray().flatMap((metric) => {
+    // prom-client keeps the label names on each metric but leaves them out of its types.
+    const { labelNames } = metric as typeof metric & { labelNames: string[] };
+    return [`${metric.name} ${metric.type}`, ...labelNames.map((label) => `${metric.name}{${label}}`)];
+  });
+}
+
+/** Lists each setting as a dotted path, and each enumerated value as `path=value`. */
+function listSettings(schema: z.core.JSONSchema._JSONSchema | undefined, path: string): string[] {
+  if (typeof schema !== 'object') return [];
+  const { properties = {}, additionalProperties, items = [], anyOf = [], oneOf = [], allOf = [] } = schema;
+  const values = schema.enum ?? (schema.const === undefined ? [] : [schema.const]);
+  return [
+    ...values.map((value) => `${path}=${value}`),
+    ...Object.entries(properties).flatMap(([key, child]) => {
+      const childPath = path ? `${path}.${key}` : key;
+      return [childPath, ...listSettings(child, childPath)];
+    }),
+    ...listSettings(additionalProperties, `${path}.*`),
+    ...[items].flat().flatMap((item) => listSettings(item, `${path}[]`)),
+    ...[...anyOf, ...oneOf, ...allOf].flatMap((variant) => listSettings(variant, path)),
+  ];
+}
+
+async function listMcpTools(): Promise<string[]> {
+  const [clientSide, serverSide] = InMemoryTransport.createLinkedPair();
+  const client = new Client({ name: 'compatibility-test', version: '1' });
+  await createMcpServer(unusedDependency()).connect(serverSide);
+  await client.connect(clientSide);
+  const { tools } = await client.listTools();
+  await client.close();
+  return tools.flatMap(({ name, inputSchema }) => [
+    name,
+    ...Object.keys(inputSchema.properties ?? {}).map((parameter) => `${name}(${parameter})`),
+  ]);
+}
+
+/** The bundler rewrites `patched('id')` to `(0, module.patched)('id')`. A deprecated patch still replays. */
+function listPatchIds(): string[] {
+  const calls = readFileSync(WORKFLOW_BUNDLE, 'utf8').matchAll(/\.(?:patched|deprecatePatch)\)\(['"]([\w-]+)['"]\)/g);
+  return [...calls].map(([, id]) => id ?? '');
+}
+
+async function listSubjectIds(): Promise<string[]> {
+  const ids: string[] = [];
+  for (const type of KNOWN_TYPES) {
+    const { invariants, causes, actions } = await type.knowledge();
+    ids.push(
+      ...invariants.map(({ name }) => `${type.name} check ${name}`),
+      ...causes.map((cause) => `${type.name} cause ${cause.class}`),
+      ...actions.map(({ name }) => `${type.name} action ${name}`),
+    );
+  }
+  return ids;
+}
