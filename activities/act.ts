@@ -1,9 +1,9 @@
+import { type Basis, basisChanges, type Step } from '../src/domain/approval/proposal.js';
+import type { Evidence } from '../src/domain/diagnosis/evidence.js';
+import type { ShellCall } from '../src/domain/diagnosis/query.js';
 import { MedicError } from '../src/domain/errors.js';
-import type { Evidence } from '../src/domain/evidence.js';
 import { actsOn, evidenceId, instant } from '../src/domain/ids.js';
-import { type Basis, basisChanges, type Step } from '../src/domain/proposal.js';
-import type { ShellCall } from '../src/domain/query.js';
-import { basisOfStep } from '../src/domain/rest-of-plan.js';
+import { basisOfStep } from '../src/domain/ticket/rest-of-plan.js';
 import { type DescribeDeps, describeEvidence } from '../src/evidence/describe.js';
 import type { Outcome } from '../src/host/host.js';
 import type { HttpJournal } from '../src/host/http-journal.js';

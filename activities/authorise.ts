@@ -1,6 +1,6 @@
+import { hasCard } from '../src/domain/approval/proposal.js';
 import { MedicError } from '../src/domain/errors.js';
 import { type Instant, instant, subjectOf } from '../src/domain/ids.js';
-import { hasCard } from '../src/domain/proposal.js';
 import { needOf } from '../src/policy/authority.js';
 import { isEnough, type Scales, standing, type Weight, weigh, weighRequest } from '../src/policy/weigh.js';
 import type { Authorisation, AuthoriseActivities, AuthoriseInput } from '../workflows/activity-contract.js';

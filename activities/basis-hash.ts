@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
+import { type Basis, basisText } from '../src/domain/approval/proposal.js';
 import { canonical } from '../src/domain/canonical.js';
-import { cardTitle, planSections, type RuledPlan, type Section } from '../src/domain/card.js';
-import { type Basis, basisText } from '../src/domain/proposal.js';
+import { cardTitle, planSections, type RuledPlan, type Section } from '../src/domain/render/card.js';
 
 /** What answers name, and signatures cover: facts, commands, how they are taken back, and all that the card shows of them. */
 export const basisHashOf = (basis: Basis): string => sha256(basisText(basis));

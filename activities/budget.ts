@@ -1,4 +1,4 @@
-import type { BudgetNotice } from '../src/domain/budget-notice.js';
+import type { BudgetNotice } from '../src/domain/budget/budget-notice.js';
 import type { BudgetActivities } from '../workflows/activity-contract.js';
 import { currentEvent } from './run-id.js';
 

@@ -1,5 +1,5 @@
+import type { Step } from '../src/domain/approval/proposal.js';
 import type { Target } from '../src/domain/ids.js';
-import type { Step } from '../src/domain/proposal.js';
 import { classify, type Rules } from '../src/policy/classify.js';
 import type { Capacity, CommandClass } from '../src/policy/row.js';
 import { brokenIn } from './health.js';

@@ -1,6 +1,6 @@
 import { ApplicationFailure } from '@temporalio/common';
-import type { NotifyTarget } from '../src/config/medic.js';
-import type { Notification } from '../src/domain/notification.js';
+import type { NotifyTarget } from '../src/config/notify.js';
+import type { Notification } from '../src/domain/ticket/notification.js';
 import { opensAlert, pagesAgain } from '../src/notify/pagerduty.js';
 import { post } from '../src/notify/post.js';
 import { type RequestOptions, requestOf } from '../src/notify/request.js';

@@ -1,6 +1,6 @@
 import type { WaitsConfig } from '../src/config/waits.js';
 import { actsOn, instant, subjectOf, ticketWorkflowId } from '../src/domain/ids.js';
-import type { Admission, Ticket } from '../src/domain/ticket.js';
+import type { Admission, Ticket } from '../src/domain/ticket/ticket.js';
 import type { Archive } from '../src/evidence/archive.js';
 import type { DeskworkActivities, TicketNotice } from '../workflows/activity-contract.js';
 import type { DeskPort } from '../workflows/contract.js';

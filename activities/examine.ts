@@ -1,6 +1,6 @@
 import { asMaterial } from '../src/agents/deploy-verification/measured.js';
 import { type Material, pack, unpack } from '../src/agents/material.js';
-import type { AgentReport } from '../src/domain/agent-report.js';
+import type { AgentReport } from '../src/domain/agents/agent-report.js';
 import { instant } from '../src/domain/ids.js';
 import { describeEvidence } from '../src/evidence/describe.js';
 import type { EvidenceStore } from '../src/evidence/store.js';

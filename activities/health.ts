@@ -1,6 +1,6 @@
 import type { Instant } from '../src/domain/ids.js';
-import { type Check, fingerprint, isWhole, type Violation } from '../src/domain/violation.js';
-import type { Subject } from '../subjects/protocol.js';
+import { type Check, fingerprint, isWhole, type Violation } from '../src/domain/monitor/violation.js';
+import type { Subject } from '../src/subject/protocol.js';
 
 /** Everything that is broken in this very picture, without any grace. */
 export function brokenIn<P>(subject: Subject<P>, picture: P, at: Instant): Violation[] {

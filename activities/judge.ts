@@ -1,5 +1,3 @@
-import { actsOn, type TicketId } from '../src/domain/ids.js';
-import type { Phase } from '../src/domain/phases.js';
 import {
   type Inverse,
   type Proposal,
@@ -7,8 +5,10 @@ import {
   type Step,
   type StepDraft,
   worst,
-} from '../src/domain/proposal.js';
-import type { Call } from '../src/domain/query.js';
+} from '../src/domain/approval/proposal.js';
+import type { Call } from '../src/domain/diagnosis/query.js';
+import { actsOn, type TicketId } from '../src/domain/ids.js';
+import type { Phase } from '../src/domain/ticket/phases.js';
 import { needOf } from '../src/policy/authority.js';
 import { classify, type Rules } from '../src/policy/classify.js';
 import { judgeSteps } from '../src/policy/judge.js';

@@ -1,8 +1,8 @@
-import { isAbout } from '../src/domain/concern.js';
-import type { Evidence } from '../src/domain/evidence.js';
+import type { Evidence } from '../src/domain/diagnosis/evidence.js';
+import { MAX_CALLS_PER_LOOK } from '../src/domain/diagnosis/next-step.js';
+import type { Call } from '../src/domain/diagnosis/query.js';
 import { instant, subjectOf } from '../src/domain/ids.js';
-import { MAX_CALLS_PER_LOOK } from '../src/domain/next-step.js';
-import type { Call } from '../src/domain/query.js';
+import { isAbout } from '../src/domain/ticket/concern.js';
 import { describeEvidence } from '../src/evidence/describe.js';
 import type { EvidenceStore } from '../src/evidence/store.js';
 import { collect, whyNoExit } from '../src/host/collect.js';

@@ -1,9 +1,8 @@
 import { yardstickOf } from '../src/agents/deploy-verification/yardstick.js';
 import { unpack } from '../src/agents/material.js';
 import { measuredDeploys, prometheusOf } from '../src/config/measured-deploys.js';
-import type { MedicConfig } from '../src/config/medic.js';
+import type { Yardstick } from '../src/domain/agents/objective.js';
 import { instant } from '../src/domain/ids.js';
-import type { Yardstick } from '../src/domain/objective.js';
 import { type DescribeDeps, describeEvidence } from '../src/evidence/describe.js';
 import { createPrometheus, PROMETHEUS, promRange } from '../src/tools/prometheus.js';
 import type { MeasureActivities } from '../workflows/activity-contract.js';
@@ -12,7 +11,7 @@ import { storing } from './storing.js';
 
 export interface MeasureDeps {
   /** The medic.yaml in force. */
-  readonly medic: () => Promise<Pick<MedicConfig, 'deploys' | 'subjects' | 'tools'>>;
+  readonly medic: () => Promise<Parameters<typeof measuredDeploys>[0]>;
   readonly evidence: DescribeDeps;
   readonly env: NodeJS.ProcessEnv;
   readonly now: () => number;

@@ -1,6 +1,6 @@
 import { ApplicationFailure } from '@temporalio/activity';
+import type { OddSetting } from '../src/domain/diagnosis/memory.js';
 import { instant, subjectOf } from '../src/domain/ids.js';
-import type { OddSetting } from '../src/domain/memory.js';
 import type { KnowledgeBase } from '../src/knowledge/knowledge.js';
 import type { MemoryActivities } from '../workflows/activity-contract.js';
 import { type Rooms, roomOf } from './room.js';

@@ -1,5 +1,5 @@
-import type { Patch } from '../src/domain/patch.js';
-import type { Ruling, StepRuling } from '../src/domain/proposal.js';
+import type { Patch } from '../src/domain/approval/patch.js';
+import type { Ruling, StepRuling } from '../src/domain/approval/proposal.js';
 import { fitToShow, withoutSecrets } from '../src/domain/text/clean.js';
 import type { Room } from './room.js';
 

@@ -1,6 +1,6 @@
-import type { Approval } from '../src/domain/approval.js';
+import type { Approval } from '../src/domain/approval/approval.js';
+import type { Ruling } from '../src/domain/approval/proposal.js';
 import { actsOn, type Instant, instant } from '../src/domain/ids.js';
-import type { Ruling } from '../src/domain/proposal.js';
 import { needOf } from '../src/policy/authority.js';
 import { isEnough, type Scales, standing, weigh } from '../src/policy/weigh.js';
 import type { ActInput } from '../workflows/activity-contract.js';

@@ -2,7 +2,7 @@ import type { WatchTimes } from '../src/domain/profile.js';
 import type { Rules } from '../src/policy/classify.js';
 import type { SelfScope } from '../src/policy/rows/self.js';
 import type { Reasoner } from '../src/reasoner/reasoner.js';
-import type { OpenSubject } from '../subjects/type.js';
+import type { OpenSubject } from '../src/subject/type.js';
 import type { TicketTimes } from '../workflows/contract.js';
 
 /**

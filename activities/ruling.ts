@@ -1,17 +1,17 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Agent } from '../src/domain/agent.js';
-import type { Cause } from '../src/domain/cause.js';
-import { isNotAvailable } from '../src/domain/evidence.js';
+import type { Agent } from '../src/domain/agents/agent.js';
+import type { Ruling, RulingKind, Step } from '../src/domain/approval/proposal.js';
+import { approvedAs } from '../src/domain/approval/proposal.js';
+import type { Cause } from '../src/domain/diagnosis/cause.js';
+import { isNotAvailable } from '../src/domain/diagnosis/evidence.js';
 import { type Instant, instant } from '../src/domain/ids.js';
-import type { Phase } from '../src/domain/phases.js';
-import type { Ruling, RulingKind, Step } from '../src/domain/proposal.js';
-import { approvedAs } from '../src/domain/proposal.js';
+import type { Phase } from '../src/domain/ticket/phases.js';
 import type { Authority, Matter } from '../src/policy/authority.js';
 import type { StepToJudge } from '../src/policy/judge.js';
 import { lowest, type PolicyFile } from '../src/policy/policy-file.js';
 import type { QuorumPicture } from '../src/policy/quorum-picture.js';
 import type { SelfScope } from '../src/policy/rows/self.js';
-import type { Judged } from '../subjects/protocol.js';
+import type { Judged } from '../src/subject/protocol.js';
 import type { DeskPort } from '../workflows/contract.js';
 import { type Room, rulesOf } from './room.js';
 

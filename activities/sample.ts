@@ -1,9 +1,9 @@
-import { type Concern, isAbout, mayBeHarm } from '../src/domain/concern.js';
 import { actsOn, instant } from '../src/domain/ids.js';
-import type { ProofSample } from '../src/domain/proof.js';
-import type { Verdict } from '../src/domain/reading.js';
-import type { Violation } from '../src/domain/violation.js';
-import type { Judged } from '../subjects/protocol.js';
+import type { Verdict } from '../src/domain/monitor/reading.js';
+import type { Violation } from '../src/domain/monitor/violation.js';
+import { type Concern, isAbout, mayBeHarm } from '../src/domain/ticket/concern.js';
+import type { ProofSample } from '../src/domain/ticket/proof.js';
+import type { Judged } from '../src/subject/protocol.js';
 import type { LookActivities } from '../workflows/activity-contract.js';
 import { cancellation } from './cancellation.js';
 import { brokenIn, gapsIn } from './health.js';

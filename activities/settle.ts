@@ -1,9 +1,9 @@
+import type { Step } from '../src/domain/approval/proposal.js';
 import { actsOn } from '../src/domain/ids.js';
-import type { Step } from '../src/domain/proposal.js';
-import { opposite } from '../src/domain/reading.js';
+import { opposite } from '../src/domain/monitor/reading.js';
 import type { HttpEntry, HttpJournal } from '../src/host/http-journal.js';
 import { createJournal, type JournalEntry, type JournalKey, keyName } from '../src/host/journal.js';
-import type { Judged } from '../subjects/protocol.js';
+import type { Judged } from '../src/subject/protocol.js';
 import type { LookActivities, Settled } from '../workflows/activity-contract.js';
 import { cancellation } from './cancellation.js';
 import { type Room, type Rooms, roomOf } from './room.js';

@@ -1,4 +1,4 @@
-import { type Ruling, type Step, type StepRuling, worst } from '../src/domain/proposal.js';
+import { type Ruling, type Step, type StepRuling, worst } from '../src/domain/approval/proposal.js';
 import { fitToShow } from '../src/domain/text/clean.js';
 import { collect, whyNoExit } from '../src/host/collect.js';
 import { type TrialDeps, withPatchTrial } from './patch-trial.js';

@@ -1,12 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { Context } from '@temporalio/activity';
 import { type Instant, instant } from '../src/domain/ids.js';
-import { type CheckHistories, type Coverage, trackUnknownChecks } from '../src/domain/unknown-checks.js';
-import { type Check, isWhole } from '../src/domain/violation.js';
-import { advance, brokenNow, type Findings, NOTHING_WATCHED } from '../src/domain/watching.js';
+import { type CheckHistories, type Coverage, trackUnknownChecks } from '../src/domain/monitor/unknown-checks.js';
+import { type Check, isWhole } from '../src/domain/monitor/violation.js';
+import { advance, brokenNow, type Findings, NOTHING_WATCHED } from '../src/domain/monitor/watching.js';
 import { withPriority } from '../src/reasoner/rules/matching.js';
-import { listMissingSources } from '../subjects/coverage.js';
-import type { MissingSource } from '../subjects/protocol.js';
+import { listMissingSources } from '../src/subject/coverage.js';
+import type { MissingSource } from '../src/subject/protocol.js';
 import type { WatchActivities } from '../workflows/activity-contract.js';
 import type { DeskPort } from '../workflows/contract.js';
 import { cancellation, stopIfCancelled } from './cancellation.js';

@@ -1,7 +1,7 @@
-import type { Exported } from '../src/evaluation/exported.js';
-import { NO_FAULT } from '../src/scoring/campaign.js';
-import { type ArmScore, type FaultScore, type Score, scoresOf } from '../src/scoring/scores.js';
-import { type Interval, type Share, wilson } from '../src/scoring/wilson.js';
+import type { Exported } from '../app/eval/exported.js';
+import { NO_FAULT } from '../app/eval/scoring/campaign.js';
+import { type ArmScore, type FaultScore, type Score, scoresOf } from '../app/eval/scoring/scores.js';
+import { type Interval, type Share, wilson } from '../app/eval/scoring/wilson.js';
 
 const ARMS = [
   '| operator | faults that ended as they should | service without a fault left alone | mended | more than by itself |',

@@ -3,7 +3,7 @@ import { availableParallelism, loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { execa } from 'execa';
-import { packageRoot } from '../src/runtime/package-root.js';
+import { packageRoot } from '../src/util/package-root.js';
 import { measuredCommit } from './commit.js';
 
 /*

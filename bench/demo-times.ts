@@ -3,8 +3,8 @@ import { availableParallelism, loadavg, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { execa } from 'execa';
-import type { DemoSummary } from '../src/cli/demo-summary.js';
-import { compiledFile } from '../src/runtime/package-root.js';
+import type { DemoSummary } from '../app/cli/demo-summary.js';
+import { compiledFile } from '../src/util/package-root.js';
 import { measuredCommit } from './commit.js';
 
 /*
@@ -62,7 +62,7 @@ async function oneRun(fault: string): Promise<Run> {
   const summary = join(home, 'summary.json');
   const [loadBefore = 0] = loadavg();
   const began = performance.now();
-  const args = [compiledFile('src/cli/main.ts'), 'demo', '--home', home, '--fault', fault, '--summary', summary];
+  const args = [compiledFile('app/cli/main.ts'), 'demo', '--home', home, '--fault', fault, '--summary', summary];
   const { exitCode } = await execa(process.execPath, args, { reject: false, stdin: 'ignore' });
   const wholeMs = Math.round(performance.now() - began);
   const numbers = JSON.parse(readFileSync(summary, 'utf8')) as DemoSummary;

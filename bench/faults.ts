@@ -3,11 +3,11 @@ import { availableParallelism, loadavg, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { execa } from 'execa';
+import type { DemoSummary } from '../app/cli/demo-summary.js';
+import { labTypeNamed } from '../chaos/labs.js';
 import type { Fault } from '../chaos/protocol.js';
-import type { DemoSummary } from '../src/cli/demo-summary.js';
 import type { ProfileName } from '../src/domain/profile.js';
-import { compiledFile } from '../src/runtime/package-root.js';
-import { labTypeNamed } from '../subjects/list.js';
+import { compiledFile } from '../src/util/package-root.js';
 import { measuredCommit } from './commit.js';
 import type { FaultRow } from './faults-table.js';
 
@@ -113,7 +113,7 @@ async function oneRun(fault: string, { profile, options }: Place): Promise<Run> 
   const summary = join(home, 'summary.json');
   const [load1 = 0] = loadavg();
   const began = performance.now();
-  const args = [compiledFile('src/cli/main.ts'), 'demo', '--home', home, '--fault', fault, '--summary', summary];
+  const args = [compiledFile('app/cli/main.ts'), 'demo', '--home', home, '--fault', fault, '--summary', summary];
   const ran = await execa(process.execPath, [...args, ...options, '--profile', profile, '--reasoner', 'rules'], {
     reject: false,
     stdin: 'ignore',

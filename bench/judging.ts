@@ -3,7 +3,7 @@ import { availableParallelism, loadavg } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { classify, type Rules } from '../src/policy/classify.js';
-import { packageRoot } from '../src/runtime/package-root.js';
+import { packageRoot } from '../src/util/package-root.js';
 import { fleetTikv } from '../subjects/tikv/fleet.js';
 import { measuredCommit } from './commit.js';
 

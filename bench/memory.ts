@@ -3,11 +3,11 @@ import { availableParallelism, loadavg, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { execa } from 'execa';
-import type { DemoSummary } from '../src/cli/demo-summary.js';
-import { leading } from '../src/domain/board.js';
-import { causeName } from '../src/domain/cause.js';
+import type { DemoSummary } from '../app/cli/demo-summary.js';
+import { leading } from '../src/domain/diagnosis/board.js';
+import { causeName } from '../src/domain/diagnosis/cause.js';
 import { createArchive } from '../src/evidence/archive.js';
-import { compiledFile } from '../src/runtime/package-root.js';
+import { compiledFile } from '../src/util/package-root.js';
 import { measuredCommit } from './commit.js';
 import { isNoWorse, type MemoryRow } from './memory-table.js';
 
@@ -108,7 +108,7 @@ async function oneRun({ fault, profile }: Wanted, known: string | null): Promise
   mkdirSync(folder, { recursive: true });
   if (known !== null) writeFileSync(join(folder, EARLIER), known);
   const [load1 = 0] = loadavg();
-  const args = [compiledFile('src/cli/main.ts'), 'demo', '--home', home, '--fault', fault, '--summary', summary];
+  const args = [compiledFile('app/cli/main.ts'), 'demo', '--home', home, '--fault', fault, '--summary', summary];
   const rest = [
     '--knowledge',
     join(home, 'knowledge'),

@@ -4,15 +4,15 @@ import { availableParallelism, loadavg, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs, promisify } from 'node:util';
-import { parseSubject } from '../src/config/subject.js';
+import { startErrand } from '../app/agents/errand.js';
+import { parseSubject } from '../app/config/subject.js';
+import { bringUpFleet, type RunningFleet } from '../app/instance/bring-up-fleet.js';
+import { DEFAULT_WAITS } from '../app/worker/settings.js';
 import { ticketId } from '../src/domain/ids.js';
-import { openTicket } from '../src/domain/ticket.js';
+import { openTicket } from '../src/domain/ticket/ticket.js';
 import { createArchive } from '../src/evidence/archive.js';
 import { createFileStore } from '../src/evidence/file-store.js';
-import { bringUpFleet, type RunningFleet } from '../src/runtime/bring-up-fleet.js';
-import { startErrand } from '../src/runtime/errand.js';
-import { compiledFile } from '../src/runtime/package-root.js';
-import { DEFAULT_WAITS } from '../src/runtime/worker/settings.js';
+import { compiledFile } from '../src/util/package-root.js';
 import { measuredCommit } from './commit.js';
 import { startCountedCluster } from './counted-cluster.js';
 
@@ -132,7 +132,7 @@ interface Took {
 
 async function timeOf(home: string, verb: string): Promise<Took> {
   const script = `TIMEFORMAT='%R %U %S'; time "$0" "$@" > /dev/null 2>&1 || true`;
-  const words = ['-c', script, process.execPath, compiledFile('src/cli/main.ts'), verb, '--home', home];
+  const words = ['-c', script, process.execPath, compiledFile('app/cli/main.ts'), verb, '--home', home];
   const { stderr } = await promisify(execFile)('bash', words);
   const [wall = 0, user = 0, system = 0] = stderr.trim().split(' ').map(Number);
   return { wallMs: Math.round(1_000 * wall), cpuMs: Math.round(1_000 * (user + system)) };

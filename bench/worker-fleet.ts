@@ -1,14 +1,14 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Client } from '@temporalio/client';
-import type { FleetSubject } from '../src/config/subject.js';
-import { allSettled } from '../src/runtime/all-settled.js';
-import { bringUpFleet } from '../src/runtime/bring-up-fleet.js';
-import { readInstance } from '../src/runtime/process/instance.js';
-import { claimPort } from '../src/runtime/process/ports.js';
-import { type ChildEvent, createSupervisor } from '../src/runtime/process/supervisor.js';
-import { shareStore } from '../src/runtime/shared-home.js';
-import { NAMESPACE, startTemporal } from '../src/runtime/start-temporal.js';
+import { allSettled } from '../app/client/all-settled.js';
+import type { FleetSubject } from '../app/config/subject.js';
+import { bringUpFleet } from '../app/instance/bring-up-fleet.js';
+import { readInstance } from '../app/instance/process/instance.js';
+import { claimPort } from '../app/instance/process/ports.js';
+import { type ChildEvent, createSupervisor } from '../app/instance/process/supervisor.js';
+import { shareStore } from '../app/instance/shared-home.js';
+import { NAMESPACE, startTemporal } from '../app/instance/start-temporal.js';
 
 export interface WorkerFleetOptions {
   /** Where everything of it lies. */

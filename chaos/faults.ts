@@ -1,7 +1,7 @@
 import { closest } from '../src/domain/closest.js';
 import { MedicError } from '../src/domain/errors.js';
-import { LAB_TYPES } from '../subjects/list.js';
-import type { LabSubjectType } from '../subjects/type.js';
+import type { LabSubjectType } from './lab-type.js';
+import { LAB_TYPES } from './labs.js';
 import type { Fault, Injection } from './protocol.js';
 
 /** A fault, and the kind of service whose labs it breaks. */

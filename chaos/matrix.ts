@@ -1,6 +1,6 @@
-import type { Lab } from '../subjects/lab.js';
-import type { LabType } from '../subjects/lab-type.js';
 import type { ChaosJournal } from './journal.js';
+import type { Lab } from './lab.js';
+import type { LabType } from './lab-type.js';
 import { lastLook } from './last-look.js';
 import { openOwnLab } from './own-lab.js';
 import type { Fault, Injection } from './protocol.js';

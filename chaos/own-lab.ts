@@ -1,5 +1,5 @@
 import { MedicError } from '../src/domain/errors.js';
-import type { Lab } from '../subjects/lab.js';
+import type { Lab } from './lab.js';
 import type { ChaosLab } from './protocol.js';
 
 /**

@@ -1,4 +1,5 @@
-import type { Lab, LabShape } from '../subjects/lab.js';
+import type { LabShape } from '../src/subject/onboarding.js';
+import type { Lab } from './lab.js';
 
 /** Is the fault still there, from the injector's side? `unknown` when the injector cannot look. */
 export type Truth = 'present' | 'gone' | 'unknown';

@@ -1,7 +1,7 @@
 import { MedicError } from '../src/domain/errors.js';
-import { typeOfLab } from '../subjects/list.js';
 import { faultOf, findFault } from './faults.js';
 import type { ChaosJournal } from './journal.js';
+import { typeOfLab } from './labs.js';
 import { openOwnLab } from './own-lab.js';
 import type { Confirmation, Healing, Injection, TargetWish } from './protocol.js';
 

@@ -5,7 +5,7 @@ import { readFile } from 'node:fs/promises';
 import { dirname, isAbsolute, join } from 'node:path';
 import { promisify } from 'node:util';
 import { decompress } from 'fzstd';
-import { packageRoot } from '../src/runtime/package-root.js';
+import { packageRoot } from '../src/util/package-root.js';
 
 /** One package of conda-forge for Linux on x64, and what is taken out of it. */
 export interface CondaArchive {

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { ServiceDefinition } from '@grpc/grpc-js';
-import { packageRoot } from '../src/runtime/package-root.js';
+import { packageRoot } from '../src/util/package-root.js';
 import { grpcService } from './grpc-service.js';
 
 /** TiKV's gRPC service, as far as the lab has it; the `.proto` lies beside the source only. */

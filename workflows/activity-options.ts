@@ -1,5 +1,5 @@
 import { ActivityCancellationType, ActivityFailure, isCancellation, proxyActivities } from '@temporalio/workflow';
-import type { StepDraft } from '../src/domain/proposal.js';
+import type { StepDraft } from '../src/domain/approval/proposal.js';
 import type {
   ActActivities,
   AuthoriseActivities,

@@ -1,4 +1,4 @@
-import type { DeskState } from '../src/domain/desk.js';
+import type { DeskState } from '../src/domain/dispatch/desk.js';
 import type { Instant } from '../src/domain/ids.js';
 
 /** The desk as its parts see it. */

@@ -1,8 +1,8 @@
-import { type AccountView, viewBudget } from '../src/domain/budget-view.js';
-import type { BudgetState } from '../src/domain/ceilings.js';
+import { type AccountView, viewBudget } from '../src/domain/budget/budget-view.js';
+import type { BudgetState } from '../src/domain/budget/ceilings.js';
+import type { Ledger } from '../src/domain/budget/ledger-state.js';
+import { amount, dollars } from '../src/domain/budget/money.js';
 import type { Instant } from '../src/domain/ids.js';
-import type { Ledger } from '../src/domain/ledger-state.js';
-import { amount, dollars } from '../src/domain/money.js';
 
 const STATES: Readonly<Record<BudgetState, string>> = {
   open: 'open',

@@ -10,13 +10,13 @@ import {
   setHandler,
   workflowInfo,
 } from '@temporalio/workflow';
-import type { BudgetNotice } from '../src/domain/budget-notice.js';
-import { faultOfCeilings } from '../src/domain/ceilings.js';
+import type { BudgetNotice } from '../src/domain/budget/budget-notice.js';
+import { faultOfCeilings } from '../src/domain/budget/ceilings.js';
+import { expire, nextExpiry, reserve as reserveIn, settle as settleIn } from '../src/domain/budget/ledger.js';
+import { type Changed, EMPTY_LEDGER, type Ledger } from '../src/domain/budget/ledger-state.js';
+import type { ReserveAnswer, Settlement } from '../src/domain/budget/reservation.js';
+import { faultOfReservation, faultOfSettlement, isFields } from '../src/domain/budget/reservation.js';
 import { type Instant, instant } from '../src/domain/ids.js';
-import { expire, nextExpiry, reserve as reserveIn, settle as settleIn } from '../src/domain/ledger.js';
-import { type Changed, EMPTY_LEDGER, type Ledger } from '../src/domain/ledger-state.js';
-import type { ReserveAnswer, Settlement } from '../src/domain/reservation.js';
-import { faultOfReservation, faultOfSettlement, isFields } from '../src/domain/reservation.js';
 import { telling } from './activity-options.js';
 import { describeBudget } from './budget-details.js';
 import { type BudgetInput, MESSAGES, QUERIES, type ReserveRequest } from './contract.js';

@@ -1,18 +1,26 @@
-import type { Approval, ApprovalNeed } from '../src/domain/approval.js';
-import type { BudgetNotice } from '../src/domain/budget-notice.js';
-import type { Ceilings } from '../src/domain/ceilings.js';
-import type { Closing, DeskState, LeaseAnswer, LeaseRequest, Release, Reopening, RunsOf } from '../src/domain/desk.js';
-import type { OtherTicket } from '../src/domain/digest.js';
+import type { Approval, ApprovalNeed } from '../src/domain/approval/approval.js';
+import type { Basis, Proposal, Ruling, StepRuling } from '../src/domain/approval/proposal.js';
+import type { BudgetNotice } from '../src/domain/budget/budget-notice.js';
+import type { Ceilings } from '../src/domain/budget/ceilings.js';
+import type { Ledger } from '../src/domain/budget/ledger-state.js';
+import type { Reservation } from '../src/domain/budget/reservation.js';
+import type { OtherTicket } from '../src/domain/diagnosis/digest.js';
+import type {
+  Closing,
+  DeskState,
+  LeaseAnswer,
+  LeaseRequest,
+  Release,
+  Reopening,
+  RunsOf,
+} from '../src/domain/dispatch/desk.js';
 import type { Instant, ProposalId, TicketId } from '../src/domain/ids.js';
-import type { Ledger } from '../src/domain/ledger-state.js';
-import type { Notification } from '../src/domain/notification.js';
-import type { ProofRule } from '../src/domain/proof.js';
-import type { Basis, Proposal, Ruling, StepRuling } from '../src/domain/proposal.js';
-import type { Reservation } from '../src/domain/reservation.js';
-import type { Admission, CarriedTicket, Errand, Filing, Taken, Ticket } from '../src/domain/ticket.js';
-import type { TrailEvent } from '../src/domain/trail.js';
-import type { Report, Violation } from '../src/domain/violation.js';
-import type { Moment, Rung } from '../src/domain/waits.js';
+import type { Report, Violation } from '../src/domain/monitor/violation.js';
+import type { Notification } from '../src/domain/ticket/notification.js';
+import type { ProofRule } from '../src/domain/ticket/proof.js';
+import type { Admission, CarriedTicket, Errand, Filing, Taken, Ticket } from '../src/domain/ticket/ticket.js';
+import type { TrailEvent } from '../src/domain/ticket/trail.js';
+import type { Moment, Rung } from '../src/domain/ticket/waits.js';
 
 /**
  * What workflows and clients say to each other, and the names of all; what workflows ask of activities is in
@@ -136,7 +144,7 @@ export interface Decision {
   readonly basisHash: string;
   /** Until when it may be acted on; a signed answer always says so. */
   readonly expiresAt?: Instant;
-  /** Over all of the above, and whatever else is said here (`src/domain/approval.ts`). Absent: anonymous. */
+  /** Over all of the above, and whatever else is said here (`src/domain/approval/approval.ts`). Absent: anonymous. */
   readonly signature?: string;
 }
 

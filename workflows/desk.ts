@@ -17,7 +17,7 @@ import {
   type OpenTicket,
   withoutViolations,
   withViolations,
-} from '../src/domain/correlation.js';
+} from '../src/domain/dispatch/correlation.js';
 import {
   closeTicket,
   type DeskState,
@@ -37,12 +37,12 @@ import {
   releaseLease,
   reopenTicket,
   type Unfreeze,
-} from '../src/domain/desk.js';
+} from '../src/domain/dispatch/desk.js';
+import type { MaintenanceRequest, MaintenanceWindow, WindowEnd } from '../src/domain/dispatch/maintenance.js';
 import { type Instant, instant, type TicketId, ticketId, ticketWorkflowId } from '../src/domain/ids.js';
-import type { MaintenanceRequest, MaintenanceWindow, WindowEnd } from '../src/domain/maintenance.js';
+import type { Report, Violation } from '../src/domain/monitor/violation.js';
 import { inMarkdown } from '../src/domain/text/markdown.js';
-import type { Filing } from '../src/domain/ticket.js';
-import type { Report, Violation } from '../src/domain/violation.js';
+import type { Filing } from '../src/domain/ticket/ticket.js';
 import { deskwork } from './activity-options.js';
 import type { Books } from './books.js';
 import {

@@ -1,5 +1,5 @@
 import { ApplicationFailure, patched } from '@temporalio/workflow';
-import { freezeName, thaw, type Unfreeze } from '../src/domain/desk.js';
+import { freezeName, thaw, type Unfreeze } from '../src/domain/dispatch/desk.js';
 import type { RequestInput } from './activity-contract.js';
 import { authorising } from './activity-options.js';
 import type { Books } from './books.js';

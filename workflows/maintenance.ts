@@ -1,7 +1,6 @@
 import { ApplicationFailure, condition, patched } from '@temporalio/workflow';
-import { type CorrelationRules, correlate, type Dispatch } from '../src/domain/correlation.js';
-import { type DeskState, maintenanceOf } from '../src/domain/desk.js';
-import type { Instant } from '../src/domain/ids.js';
+import { type CorrelationRules, correlate, type Dispatch } from '../src/domain/dispatch/correlation.js';
+import { type DeskState, maintenanceOf } from '../src/domain/dispatch/desk.js';
 import {
   closeWindow,
   faultOfMaintenance,
@@ -13,8 +12,9 @@ import {
   type WindowEnd,
   windowName,
   windowsOver,
-} from '../src/domain/maintenance.js';
-import type { Report, Violation } from '../src/domain/violation.js';
+} from '../src/domain/dispatch/maintenance.js';
+import type { Instant } from '../src/domain/ids.js';
+import type { Report, Violation } from '../src/domain/monitor/violation.js';
 import { looking, orFailure } from './activity-options.js';
 import type { Books } from './books.js';
 import { isWeighed, mayOpen } from './freeze.js';

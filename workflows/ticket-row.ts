@@ -1,8 +1,8 @@
-import { confidenceOf, leading } from '../src/domain/board.js';
-import { causeName } from '../src/domain/cause.js';
-import { describeCurrentSymptom } from '../src/domain/symptom-lines.js';
-import type { Ticket } from '../src/domain/ticket.js';
-import { waitsFor } from '../src/domain/waits-for.js';
+import { confidenceOf, leading } from '../src/domain/diagnosis/board.js';
+import { causeName } from '../src/domain/diagnosis/cause.js';
+import { describeCurrentSymptom } from '../src/domain/render/symptom-lines.js';
+import { waitsFor } from '../src/domain/render/waits-for.js';
+import type { Ticket } from '../src/domain/ticket/ticket.js';
 import type { TicketRow } from './contract.js';
 
 /** What lists show of a ticket. */

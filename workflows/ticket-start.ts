@@ -2,7 +2,7 @@ import { defineSearchAttributeKey, SearchAttributeType } from '@temporalio/commo
 import { fitToShow } from '../src/domain/text/clean.js';
 import { inMarkdown } from '../src/domain/text/markdown.js';
 import { oneLine } from '../src/domain/text/plain-text.js';
-import { openTicket } from '../src/domain/ticket.js';
+import { openTicket } from '../src/domain/ticket/ticket.js';
 import { LISTED, type TicketInput } from './contract.js';
 import { ticketRow } from './ticket-row.js';
 

@@ -1,17 +1,17 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createTicketBook, type TicketBook } from '../../app/client/ticket-book.js';
+import { bringUp, type Running } from '../../app/instance/bring-up.js';
+import type { ChildEvent } from '../../app/instance/process/supervisor.js';
 import { openChaosJournal } from '../../chaos/journal.js';
 import { injectFault } from '../../chaos/run.js';
 import { connectLab } from '../../lab/labd/client.js';
-import type { DeskState } from '../../src/domain/desk.js';
+import type { DeskState } from '../../src/domain/dispatch/desk.js';
 import type { TicketId } from '../../src/domain/ids.js';
-import { isClosed, type Phase } from '../../src/domain/phases.js';
-import type { TrailEvent } from '../../src/domain/trail.js';
+import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
+import type { TrailEvent } from '../../src/domain/ticket/trail.js';
 import { createArchive } from '../../src/evidence/archive.js';
-import { bringUp, type Running } from '../../src/runtime/bring-up.js';
-import type { ChildEvent } from '../../src/runtime/process/supervisor.js';
-import { createTicketBook, type TicketBook } from '../../src/runtime/ticket-book.js';
 import { TIKV } from '../../subjects/tikv/subject.js';
 import { deskId, QUERIES } from '../../workflows/contract.js';
 

@@ -1,6 +1,6 @@
 import type { TicketId } from '../../src/domain/ids.js';
-import type { Phase } from '../../src/domain/phases.js';
-import type { TrailEvent } from '../../src/domain/trail.js';
+import type { Phase } from '../../src/domain/ticket/phases.js';
+import type { TrailEvent } from '../../src/domain/ticket/trail.js';
 import { childrenOf, freeze } from './freeze.js';
 import type { OneMedic } from './one-medic.js';
 

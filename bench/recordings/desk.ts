@@ -1,7 +1,12 @@
-import { correlate, type OpenTicket, withoutViolations, withViolations } from '../../src/domain/correlation.js';
+import {
+  correlate,
+  type OpenTicket,
+  withoutViolations,
+  withViolations,
+} from '../../src/domain/dispatch/correlation.js';
 import { ticketId } from '../../src/domain/ids.js';
-import { type Violation, violationName } from '../../src/domain/violation.js';
-import { advance, NOTHING_WATCHED } from '../../src/domain/watching.js';
+import { type Violation, violationName } from '../../src/domain/monitor/violation.js';
+import { advance, NOTHING_WATCHED } from '../../src/domain/monitor/watching.js';
 import { fleetTikv } from '../../subjects/tikv/fleet.js';
 import { PROFILES } from '../../subjects/tikv/profiles.js';
 import type { Moment } from './pictures.js';

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Instant, instant } from '../../src/domain/ids.js';
-import { gap, known, type Reading } from '../../src/domain/reading.js';
-import type { ProcessStatus } from '../../subjects/processes/status.js';
+import { gap, known, type Reading } from '../../src/domain/monitor/reading.js';
+import type { ProcessStatus } from '../../subjects/shared/processes/status.js';
 import { createLeaderWatch } from '../../subjects/tikv/observe/leader-memory.js';
 import { createTrendWatch } from '../../subjects/tikv/observe/trend-watch.js';
 import type {

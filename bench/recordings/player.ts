@@ -1,6 +1,6 @@
 import { createServer, type RequestListener, type ServerResponse } from 'node:http';
 import { type AddressInfo, createServer as createTcpServer } from 'node:net';
-import { factOf } from '../../src/domain/reading.js';
+import { factOf } from '../../src/domain/monitor/reading.js';
 import type { ClientPort, PdStore, Reach, Store, TikvPicture } from '../../subjects/tikv/picture.js';
 
 /** A recorded cluster that answers on loopback as it did. */

@@ -1,13 +1,13 @@
 import { basisHashOf } from '../../activities/basis-hash.js';
 import { judgeInputFor, onFreshFacts, type RulingDeps } from '../../activities/ruling.js';
+import { contentFiles } from '../../app/config/content.js';
+import type { Running } from '../../app/instance/bring-up.js';
 import { loadAgent } from '../../src/config/agent.js';
 import { loadPolicy } from '../../src/config/policy.js';
+import { type Basis, basisChanges, type Step } from '../../src/domain/approval/proposal.js';
 import type { ProfileName } from '../../src/domain/profile.js';
-import { type Basis, basisChanges, type Step } from '../../src/domain/proposal.js';
 import { NOBODY } from '../../src/policy/authority.js';
 import { judgeSteps } from '../../src/policy/judge.js';
-import type { Running } from '../../src/runtime/bring-up.js';
-import { contentFiles } from '../../src/runtime/content.js';
 import { ownEyes } from './own-eyes.js';
 import { startRounds } from './rounds.js';
 

@@ -1,10 +1,10 @@
 import type { Room } from '../../activities/room.js';
+import type { Running } from '../../app/instance/bring-up.js';
+import { timesOf } from '../../app/worker/rooms.js';
+import { DEFAULT_WAITS } from '../../app/worker/settings.js';
+import { openLab } from '../../chaos/tikv/lab/open.js';
 import type { ProfileName } from '../../src/domain/profile.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
-import type { Running } from '../../src/runtime/bring-up.js';
-import { timesOf } from '../../src/runtime/worker/rooms.js';
-import { DEFAULT_WAITS } from '../../src/runtime/worker/settings.js';
-import { openLab } from '../../subjects/tikv/open/lab.js';
 import type { TikvPicture } from '../../subjects/tikv/picture.js';
 import { PROFILES } from '../../subjects/tikv/profiles.js';
 

@@ -1,7 +1,7 @@
+import type { Running } from '../../app/instance/bring-up.js';
+import { type Check, isWhole, type Violation } from '../../src/domain/monitor/violation.js';
+import { advance, NOTHING_WATCHED } from '../../src/domain/monitor/watching.js';
 import type { ProfileName } from '../../src/domain/profile.js';
-import { type Check, isWhole, type Violation } from '../../src/domain/violation.js';
-import { advance, NOTHING_WATCHED } from '../../src/domain/watching.js';
-import type { Running } from '../../src/runtime/bring-up.js';
 import { TIKV } from '../../subjects/tikv/subject.js';
 import { ownEyes } from './own-eyes.js';
 import { startRounds } from './rounds.js';

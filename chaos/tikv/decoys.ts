@@ -1,4 +1,4 @@
-import type { Decoys } from '../../subjects/lab.js';
+import type { Decoys } from '../lab.js';
 
 const HERE: Decoys = {
   alike: [

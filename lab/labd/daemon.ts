@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { MedicError } from '../../src/domain/errors.js';
-import { compiledFile } from '../../src/runtime/package-root.js';
+import { compiledFile } from '../../src/util/package-root.js';
 import { labPaths, readLabFile } from './files.js';
 import type { LabNodes } from './nodes-client.js';
 

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { MedicError } from '../../src/domain/errors.js';
-import { statusOfUnit } from '../../subjects/processes/systemd/show.js';
+import { statusOfUnit } from '../../subjects/shared/processes/systemd/show.js';
 import type { Lab } from '../labd/client.js';
 import { createHealthWait } from '../labd/health.js';
 import { lookAtProcess, signalProcess } from '../labd/process-look.js';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { ProfileName } from '../../src/domain/profile.js';
-import { packageRoot } from '../../src/runtime/package-root.js';
+import { packageRoot } from '../../src/util/package-root.js';
 import { ENGINE, startLine } from '../labd/start-line.js';
 import type { LabShape, NodePlan } from '../labd/topology.js';
 import type { MachinePlan } from './machine.js';

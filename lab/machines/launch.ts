@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { MedicError } from '../../src/domain/errors.js';
-import { compiledFile } from '../../src/runtime/package-root.js';
+import { compiledFile } from '../../src/util/package-root.js';
 import type { Lab } from '../labd/client.js';
 import { isAlive, signalProcess } from '../labd/process-look.js';
 import { connectMachines } from './client.js';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { stringify } from 'yaml';
-import { packageRoot } from '../../src/runtime/package-root.js';
+import { packageRoot } from '../../src/util/package-root.js';
 import { writeWhole } from '../labd/files.js';
 import type { NodePlan } from '../labd/topology.js';
 import { sharingConfigOf } from './access.js';

@@ -6,7 +6,7 @@ import { filesBelow } from '../setup/stamp.mjs';
 import { namings } from './namings.mjs';
 import { binaryOf } from './tool.mjs';
 
-const ROOMS = ['src', 'workflows', 'activities', 'subjects', 'lab', 'chaos', 'bench', 'tests'];
+const ROOMS = ['src', 'workflows', 'activities', 'subjects', 'lab', 'chaos', 'app', 'bench', 'tests'];
 
 /**
  * The arrows of .dependency-cruiser.cjs hold, and every TypeScript file was analysed. The second half matters: with a compiler

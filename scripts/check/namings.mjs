@@ -5,7 +5,7 @@ import { join, relative } from 'node:path';
 const NAMING = 'core-names-no-service';
 
 /** Code that is the same for every service. */
-const CORE = /^(src|workflows|activities)\/|^chaos\/[^/]+$/;
+const CORE = /^(src|workflows|activities|app)\/|^chaos\/(?!labs\.ts$)[^/]+$/;
 
 /** Lines of the core that decide by the name of a service (`'tikv'`) or name what is one's own (`TIKV`, `TikvPicture`). */
 export function namings(root, files) {
@@ -21,11 +21,8 @@ export function namings(root, files) {
   );
 }
 
-/** What is for all services. */
-const SHARED = ['processes', 'obstacles', 'verdicts'];
-
 function servicesOf(folder) {
   if (!existsSync(folder)) return [];
   const entries = readdirSync(folder, { withFileTypes: true });
-  return entries.filter((entry) => entry.isDirectory() && !SHARED.includes(entry.name)).map(({ name }) => name);
+  return entries.filter((entry) => entry.isDirectory() && entry.name !== 'shared').map(({ name }) => name);
 }

@@ -4,7 +4,7 @@ import { SetupFailure } from './failure.mjs';
 
 /** Finds or fetches a Temporal CLI as the built product does, and writes down which, so that this checkout goes on with it. */
 export async function requireTemporal({ root, env, offline, tell }) {
-  const provide = join(root, 'dist', 'src', 'runtime', 'temporal-cli', 'provide.js');
+  const provide = join(root, 'dist', 'app', 'instance', 'temporal-cli', 'provide.js');
   const { setUpTemporalCli } = await import(pathToFileURL(provide).href);
   try {
     return await setUpTemporalCli({ root, env, fetch: offline ? 'never' : 'if-missing', tell: tell.note });

@@ -12,8 +12,8 @@ const LIVE = [
   'lab/tests/labd/whole-lab',
   'lab/tests/pd/processes',
   'lab/tests/store/(node-kill|store)\\.test',
-  'tests/src/runtime/process/orphans',
-  'tests/src/evaluation/',
+  'tests/app/instance/process/orphans',
+  'tests/app/eval/(?!scoring/)',
   'lab/tests/real-pd/',
   'lab/tests/machines/',
 ];
@@ -26,14 +26,14 @@ const WAITING = [
   'tests/activities/',
   'tests/workflows/(ticket/|authority|budget)',
   'tests/scripts/(?!setup/|npm-scripts)',
-  'tests/src/(cli|notify|telemetry)/',
-  'tests/src/runtime/(?!whatif/|process/)',
+  'tests/(app/cli|src/notify|src/telemetry)/',
+  'tests/app/(?!replay/whatif/|instance/process/|eval/|cli/)',
 ];
 
 /** Tests that do nothing but compute: they take what all others leave. */
 const COMPUTING = [
   'tests/bench/',
-  'tests/src/(config|domain|evidence|policy|reasoner|runtime/whatif)/',
+  'tests/(src/(config|domain|evidence|policy|reasoner)|app/replay/whatif)/',
   'tests/subjects/tikv/(?!live-lab|observe/)',
   'lab/tests/(?!labd/|store/|pd/processes|real-pd/|machines/)',
 ];

@@ -1,5 +1,5 @@
 import { parentPort, workerData } from 'node:worker_threads';
-import { bounded } from '../domain/agent-report.js';
+import { bounded } from '../domain/agents/agent-report.js';
 import { unpack } from './material.js';
 import { toolsOf } from './tools.js';
 

@@ -1,4 +1,4 @@
-import type { AgentReport } from '../domain/agent-report.js';
+import type { AgentReport } from '../domain/agents/agent-report.js';
 import { examineRuns } from './ci-health/examine.js';
 import { examineCosts } from './cost-monitoring/examine.js';
 import { examineDependencies } from './dependency-triage/examine.js';

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import * as z from 'zod';
-import type { Agent } from '../domain/agent.js';
+import type { Agent } from '../domain/agents/agent.js';
 import { checkNames, type KnownNames } from './check-names.js';
 import { Duration } from './duration.js';
 import { splitFrontMatter } from './front-matter.js';

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { MAX_AGENTS } from '../domain/budget-books.js';
-import { type Ceilings, MOST_USD } from '../domain/ceilings.js';
-import { AGENT_NAME } from '../domain/reservation.js';
+import { MAX_AGENTS } from '../domain/budget/budget-books.js';
+import { type Ceilings, MOST_USD } from '../domain/budget/ceilings.js';
+import { AGENT_NAME } from '../domain/budget/reservation.js';
 import { checkNames, type KnownNames } from './check-names.js';
 import { parseYaml, readConfigText } from './yaml-file.js';
 

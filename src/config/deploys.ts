@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { DeployRule } from '../domain/deploy-rule.js';
+import type { DeployRule } from '../domain/agents/deploy-rule.js';
 import { Duration } from './duration.js';
 
 const MINUTE_MS = 60_000;

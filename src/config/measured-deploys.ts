@@ -1,4 +1,4 @@
-import type { DeployRule } from '../domain/deploy-rule.js';
+import type { DeployRule } from '../domain/agents/deploy-rule.js';
 import type { ToolsConfig, WebTool } from './tools.js';
 
 interface Asked {

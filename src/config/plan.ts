@@ -1,8 +1,8 @@
 import { stringify } from 'yaml';
 import * as z from 'zod';
-import type { Amendment } from '../domain/amendment.js';
-import type { StepDraft } from '../domain/proposal.js';
-import type { Call } from '../domain/query.js';
+import type { Amendment } from '../domain/approval/amendment.js';
+import type { StepDraft } from '../domain/approval/proposal.js';
+import type { Call } from '../domain/diagnosis/query.js';
 import { parseYaml } from './yaml-file.js';
 import type { YamlText } from './yaml-source.js';
 

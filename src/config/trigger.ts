@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { SOURCES } from '../domain/event.js';
+import { SOURCES } from '../domain/dispatch/event.js';
 
 const Words = z.union([
   z

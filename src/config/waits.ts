@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { Rung } from '../domain/waits.js';
+import type { Rung } from '../domain/ticket/waits.js';
 import { Duration } from './duration.js';
 
 const Step = z

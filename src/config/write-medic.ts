@@ -1,5 +1,5 @@
 import { stringify } from 'yaml';
-import type { Sketch } from '../../subjects/onboarding.js';
+import type { Sketch } from '../subject/onboarding.js';
 
 /** A commented medic.yaml that observes one subject. Everything beyond that stands there as a comment. */
 export function writeMedic({ name, type, sketch }: { name: string; type: string; sketch: Sketch }): string {

@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import { MedicError } from '../domain/errors.js';
-import type { Phase } from '../domain/phases.js';
-import type { Ticket } from '../domain/ticket.js';
-import type { TrailEvent } from '../domain/trail.js';
+import type { Phase } from '../domain/ticket/phases.js';
+import type { Ticket } from '../domain/ticket/ticket.js';
+import type { TrailEvent } from '../domain/ticket/trail.js';
 
 /** The record on disk. `v` rises when a reader of the old form would misread the new one. */
 const ArchiveRecord = z.object({

@@ -1,6 +1,6 @@
-import type { Evidence } from '../domain/evidence.js';
+import type { Evidence } from '../domain/diagnosis/evidence.js';
+import type { Call } from '../domain/diagnosis/query.js';
 import type { EvidenceId, Instant } from '../domain/ids.js';
-import type { Call } from '../domain/query.js';
 import { ends, oneLine } from '../domain/text/plain-text.js';
 import type { Redacted } from '../domain/text/redact.js';
 import { redact } from '../domain/text/redact.js';

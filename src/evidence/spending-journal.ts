@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { appendFile, mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { monthBefore, monthOf } from '../domain/budget-books.js';
+import { monthBefore, monthOf } from '../domain/budget/budget-books.js';
+import type { Reservation, Settlement } from '../domain/budget/reservation.js';
 import type { Instant } from '../domain/ids.js';
-import { inTurns } from '../domain/in-turns.js';
-import type { Reservation, Settlement } from '../domain/reservation.js';
+import { inTurns } from '../util/in-turns.js';
 import { objectsOf, sharedStoreOf } from './home.js';
 import type { Objects } from './objects.js';
 import { sayingFull } from './write-atomically.js';

@@ -1,5 +1,5 @@
+import type { HttpCall } from '../domain/diagnosis/query.js';
 import { type Instant, instant } from '../domain/ids.js';
-import type { HttpCall } from '../domain/query.js';
 import type { Objects } from '../evidence/objects.js';
 import { type JournalKey, keyName } from './journal.js';
 import { startTimeout } from './responsive-clock.js';

@@ -1,7 +1,7 @@
 import { open, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { decodeText } from '../config/decode-text.js';
-import { inTurns } from '../domain/in-turns.js';
+import { inTurns } from '../util/in-turns.js';
 import { ENDINGS, type KnowledgeDocument, readDocument } from './document.js';
 
 /** More are not read: a folder with so many is no knowledge of a team. */

@@ -1,4 +1,4 @@
-import type { Cause } from '../domain/cause.js';
+import type { Cause } from '../domain/diagnosis/cause.js';
 import { factText, type KnowledgeDocument } from './document.js';
 
 /** What a document says of the cause of one incident. */

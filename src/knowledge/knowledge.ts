@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Drafted, Recollection } from '../domain/memory.js';
-import type { Ticket } from '../domain/ticket.js';
+import type { Drafted, Recollection } from '../domain/diagnosis/memory.js';
+import type { Ticket } from '../domain/ticket/ticket.js';
 import { type KnowledgeDocument, readDocument } from './document.js';
 import { createFolderReader, type KnowledgeFolder } from './folder.js';
 import { readForgotten } from './forgotten.js';

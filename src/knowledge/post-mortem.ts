@@ -1,15 +1,15 @@
 import { createHash } from 'node:crypto';
 import { stringify } from 'yaml';
-import { leading } from '../domain/board.js';
-import { causeName } from '../domain/cause.js';
-import type { Hypothesis } from '../domain/hypothesis.js';
+import { leading } from '../domain/diagnosis/board.js';
+import { causeName } from '../domain/diagnosis/cause.js';
+import type { Hypothesis } from '../domain/diagnosis/hypothesis.js';
+import { recurrenceWords, settingWords } from '../domain/diagnosis/memory.js';
+import { describeCall } from '../domain/diagnosis/query.js';
 import { between } from '../domain/ids.js';
-import { recurrenceWords, settingWords } from '../domain/memory.js';
-import { describeCall } from '../domain/query.js';
-import { tell, tellEvidence } from '../domain/story.js';
+import { tell, tellEvidence } from '../domain/render/story.js';
 import { inCode, inMarkdown } from '../domain/text/markdown.js';
-import { beganAt, everyViolation, type Ticket, targetOf } from '../domain/ticket.js';
-import type { TrailEvent } from '../domain/trail.js';
+import { beganAt, everyViolation, type Ticket, targetOf } from '../domain/ticket/ticket.js';
+import type { TrailEvent } from '../domain/ticket/trail.js';
 import { unfoundedClaims } from './claims.js';
 
 /** A post-mortem as Medic drafts it. */

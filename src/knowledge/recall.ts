@@ -1,8 +1,14 @@
-import { type Cause, causeName } from '../domain/cause.js';
+import { type Cause, causeName } from '../domain/diagnosis/cause.js';
+import {
+  type Hit,
+  RECURRENCE_DAYS,
+  RECURS_AFTER,
+  type Recollection,
+  type Recurrence,
+} from '../domain/diagnosis/memory.js';
 import { between, type Instant, type Target } from '../domain/ids.js';
-import { type Hit, RECURRENCE_DAYS, RECURS_AFTER, type Recollection, type Recurrence } from '../domain/memory.js';
+import type { Violation } from '../domain/monitor/violation.js';
 import { oneLine } from '../domain/text/plain-text.js';
-import type { Violation } from '../domain/violation.js';
 import { factText, type KnowledgeDocument } from './document.js';
 import { causeIn, type KnownCause } from './incident.js';
 import type { KnowledgeSearch } from './search.js';

@@ -1,6 +1,6 @@
-import type { Notification } from '../domain/notification.js';
-import { PAGE_MARKER } from '../domain/own-notification.js';
-import type { Severity } from '../domain/violation.js';
+import { PAGE_MARKER } from '../domain/dispatch/own-notification.js';
+import type { Severity } from '../domain/monitor/violation.js';
+import type { Notification } from '../domain/ticket/notification.js';
 
 const SUMMARY_CHARACTERS = 1_024;
 /** PagerDuty refuses events above 512 KB; a brief is far below, unless a log line is not. */

@@ -1,6 +1,6 @@
-import type { NotifyTarget } from '../config/medic.js';
-import type { Notification } from '../domain/notification.js';
+import type { NotifyTarget } from '../config/notify.js';
 import { fitToShow } from '../domain/text/clean.js';
+import type { Notification } from '../domain/ticket/notification.js';
 import { pagerDutyBody } from './pagerduty.js';
 import { slackBody } from './slack.js';
 import { signed, webhookBody } from './webhook.js';

@@ -1,4 +1,4 @@
-import { beyondTitle, type Notification } from '../domain/notification.js';
+import { beyondTitle, type Notification } from '../domain/ticket/notification.js';
 
 /** Limits of Slack's blocks; what is longer is refused as a whole, and so is a text without a character. */
 const HEADER_CHARACTERS = 150;

@@ -1,5 +1,5 @@
 import { createHmac } from 'node:crypto';
-import type { Notification } from '../domain/notification.js';
+import type { Notification } from '../domain/ticket/notification.js';
 
 /** `{apiVersion: "medic/v1", kind: "notification", value: Notification}` */
 export const webhookBody = (notification: Notification): string =>

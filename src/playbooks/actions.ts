@@ -1,9 +1,9 @@
-import type { Action, Judged, Playbook, Subject } from '../../subjects/protocol.js';
 import type { PlaybookStep } from '../config/playbook.js';
+import type { Inverse } from '../domain/approval/proposal.js';
+import type { Call, ShellCall } from '../domain/diagnosis/query.js';
 import type { Target } from '../domain/ids.js';
-import type { Inverse } from '../domain/proposal.js';
-import type { Call, ShellCall } from '../domain/query.js';
 import { OWN_HOST } from '../host/own-host.js';
+import type { Action, Judged, Playbook, Subject } from '../subject/protocol.js';
 import { asTrial, type ReadyPlay } from './ansible/workshop.js';
 import { type Filled, fill, isName, namesIn, valuesOf } from './fill.js';
 import type { LoadedPlaybook } from './load.js';

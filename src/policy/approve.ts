@@ -1,7 +1,7 @@
+import type { Ruling } from '../domain/approval/proposal.js';
+import { approvedAs } from '../domain/approval/proposal.js';
 import type { ErrorCode } from '../domain/errors.js';
 import type { Target } from '../domain/ids.js';
-import type { Ruling } from '../domain/proposal.js';
-import { approvedAs } from '../domain/proposal.js';
 import type { Autonomy, PolicyFile, PreApproval } from './policy-file.js';
 
 export interface ApprovalInput {

@@ -1,5 +1,5 @@
-import { type ApprovalNeed, canBeMet, tellNeed } from '../domain/approval.js';
-import type { RulingKind, Step } from '../domain/proposal.js';
+import { type ApprovalNeed, canBeMet, tellNeed } from '../domain/approval/approval.js';
+import type { RulingKind, Step } from '../domain/approval/proposal.js';
 import { APPROVABLE, type Authority, type Matter, needOf } from './authority.js';
 import { lowest } from './policy-file.js';
 

@@ -1,6 +1,6 @@
-import type { ApprovalNeed } from '../domain/approval.js';
-import type { RulingKind, Step } from '../domain/proposal.js';
-import { approvedAs } from '../domain/proposal.js';
+import type { ApprovalNeed } from '../domain/approval/approval.js';
+import type { RulingKind, Step } from '../domain/approval/proposal.js';
+import { approvedAs } from '../domain/approval/proposal.js';
 import type { Autonomy } from './policy-file.js';
 
 /** What a role may be given: steps that can be taken back (or take nothing away), others, and the doubtful. */

@@ -1,7 +1,7 @@
+import type { Basis, BasisFact, Inverse, Step } from '../domain/approval/proposal.js';
 import { canonical } from '../domain/canonical.js';
+import { callBytes } from '../domain/diagnosis/query.js';
 import type { Instant, Target } from '../domain/ids.js';
-import type { Basis, BasisFact, Inverse, Step } from '../domain/proposal.js';
-import { callBytes } from '../domain/query.js';
 import { actedOn, impairedElsewhere } from './impaired.js';
 import { type Margin, tightest, whyUnlisted, whyUnreadable } from './quorum.js';
 import type { QuorumPicture } from './quorum-picture.js';

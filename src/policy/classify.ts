@@ -1,6 +1,6 @@
+import { type Call, describeCall, type HttpCall, type ShellCall } from '../domain/diagnosis/query.js';
 import type { ErrorCode } from '../domain/errors.js';
 import type { Target } from '../domain/ids.js';
-import { type Call, describeCall, type HttpCall, type ShellCall } from '../domain/query.js';
 import { describeArgv } from './display.js';
 import { type Inventory, isKnownHost } from './inventory.js';
 import { parseCommand } from './parse.js';

@@ -1,7 +1,3 @@
-import type { Cause } from '../domain/cause.js';
-import type { ErrorCode } from '../domain/errors.js';
-import type { Instant } from '../domain/ids.js';
-import type { Phase } from '../domain/phases.js';
 import {
   approvedAs,
   type Basis,
@@ -10,10 +6,14 @@ import {
   type RulingKind,
   type Step,
   worst,
-} from '../domain/proposal.js';
-import type { Call } from '../domain/query.js';
-import type { Verdict } from '../domain/reading.js';
-import { ofStep } from '../domain/rest-of-plan.js';
+} from '../domain/approval/proposal.js';
+import type { Cause } from '../domain/diagnosis/cause.js';
+import type { Call } from '../domain/diagnosis/query.js';
+import type { ErrorCode } from '../domain/errors.js';
+import type { Instant } from '../domain/ids.js';
+import type { Verdict } from '../domain/monitor/reading.js';
+import type { Phase } from '../domain/ticket/phases.js';
+import { ofStep } from '../domain/ticket/rest-of-plan.js';
 import { approve } from './approve.js';
 import { basisOf, marginWords } from './basis.js';
 import { type Classification, classify, type Rules } from './classify.js';

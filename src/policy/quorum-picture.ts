@@ -1,5 +1,5 @@
 import type { Instant, Target } from '../domain/ids.js';
-import type { Verdict } from '../domain/reading.js';
+import type { Verdict } from '../domain/monitor/reading.js';
 
 /** Whatever needs a majority of its voters: a region, the PD group, a set of copies. The kernel does not know which. */
 export interface Group {

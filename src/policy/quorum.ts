@@ -1,5 +1,5 @@
 import { between, type Instant, type Target } from '../domain/ids.js';
-import type { Verdict } from '../domain/reading.js';
+import type { Verdict } from '../domain/monitor/reading.js';
 import { actedOn, impairedElsewhere } from './impaired.js';
 import type { Group, QuorumPicture } from './quorum-picture.js';
 import type { Influence } from './row.js';

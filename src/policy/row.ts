@@ -1,5 +1,5 @@
+import type { HttpCall } from '../domain/diagnosis/query.js';
 import type { Target } from '../domain/ids.js';
-import type { HttpCall } from '../domain/query.js';
 import type { Inventory } from './inventory.js';
 
 /** What a command may touch, as its row declares it. */

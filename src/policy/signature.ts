@@ -1,5 +1,5 @@
 import { createPublicKey, type KeyObject, sign, verify } from 'node:crypto';
-import { type Purpose, type Said, signedText } from '../domain/approval.js';
+import { type Purpose, type Said, signedText } from '../domain/approval/approval.js';
 
 /** A public key as it stands in medic.yaml: `ed25519:` and its 32 bytes in base64url. */
 export const PUBLIC_KEY = /^ed25519:[A-Za-z0-9_-]{43}$/;

@@ -1,4 +1,4 @@
-import type { Answer, Approval, Purpose, Said } from '../domain/approval.js';
+import type { Answer, Approval, Purpose, Said } from '../domain/approval/approval.js';
 import type { ErrorCode } from '../domain/errors.js';
 import type { Instant } from '../domain/ids.js';
 import { type Authority, type Matter, mayDirect, needOf, whyTwo } from './authority.js';

@@ -1,5 +1,5 @@
-import type { Digest } from '../domain/digest.js';
-import type { Thought } from '../domain/next-step.js';
+import type { Digest } from '../domain/diagnosis/digest.js';
+import type { Thought } from '../domain/diagnosis/next-step.js';
 import { usageOf } from './claude/usage.js';
 import { BudgetRefusal, ModelFailure } from './model-failure.js';
 import type { Attempt, Reasoner, ReasonerTools } from './reasoner.js';

@@ -1,6 +1,6 @@
-import type { Digest } from '../domain/digest.js';
+import type { Digest } from '../domain/diagnosis/digest.js';
+import type { ModelCall, Thought } from '../domain/diagnosis/next-step.js';
 import type { EvidenceId } from '../domain/ids.js';
-import type { ModelCall, Thought } from '../domain/next-step.js';
 import type { ModelFailure } from './model-failure.js';
 
 /** Turns evidence into exactly one next step. Implementations: claude, rules, recorded, and the chain of the first two. */

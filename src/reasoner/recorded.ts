@@ -1,5 +1,5 @@
+import type { Thought } from '../domain/diagnosis/next-step.js';
 import { MedicError } from '../domain/errors.js';
-import type { Thought } from '../domain/next-step.js';
 import type { Reasoner } from './reasoner.js';
 
 /** One turn of an archive. */

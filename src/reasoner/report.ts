@@ -1,4 +1,4 @@
-import type { AgentReport } from '../domain/agent-report.js';
+import type { AgentReport } from '../domain/agents/agent-report.js';
 import type { Reasoner } from './reasoner.js';
 import { rulesSha } from './rules.js';
 

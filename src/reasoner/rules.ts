@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
-import type { Subject } from '../../subjects/protocol.js';
-import type { Digest } from '../domain/digest.js';
-import type { Thought } from '../domain/next-step.js';
-import type { Violation } from '../domain/violation.js';
+import type { Digest } from '../domain/diagnosis/digest.js';
+import type { Thought } from '../domain/diagnosis/next-step.js';
+import type { Violation } from '../domain/monitor/violation.js';
+import type { Subject } from '../subject/protocol.js';
 import type { Reasoner, ReasonerTools } from './reasoner.js';
 import { assess, updatesOf } from './rules/board.js';
 import { concludeCalm, waitForClear } from './rules/calm.js';

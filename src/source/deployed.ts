@@ -1,6 +1,6 @@
-import type { SourceSettings } from '../../subjects/settings.js';
 import { between, type Instant } from '../domain/ids.js';
-import type { Reading } from '../domain/reading.js';
+import type { Reading } from '../domain/monitor/reading.js';
+import type { SourceSettings } from '../subject/settings.js';
 import { type Deploy, running } from './deploy.js';
 
 /** What a picture holds of a subject whose source is known. */

@@ -1,11 +1,11 @@
-import type { Subject, SubjectEyes } from '../../subjects/protocol.js';
-import type { SourceSettings } from '../../subjects/settings.js';
-import type { Memory, OpenSubject } from '../../subjects/type.js';
+import { isWhole } from '../domain/monitor/violation.js';
 import type { WatchTimes } from '../domain/profile.js';
-import { isWhole } from '../domain/violation.js';
 import { type Host, NOTHING_RAN } from '../host/host.js';
 import { createOwnHost, OWN_HOST } from '../host/own-host.js';
 import { SOURCE_HOST } from '../policy/readers/git.js';
+import type { Subject, SubjectEyes } from '../subject/protocol.js';
+import type { SourceSettings } from '../subject/settings.js';
+import type { Memory, OpenSubject } from '../subject/type.js';
 import { createGitHost } from './git-host.js';
 import { createPatches } from './patches.js';
 import { withSource } from './subject.js';

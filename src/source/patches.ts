@@ -1,14 +1,14 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { SourceSettings } from '../../subjects/settings.js';
-import type { Patches, PatchTrial } from '../../subjects/type.js';
-import type { Patch } from '../domain/patch.js';
-import { opposite } from '../domain/reading.js';
+import type { Patch } from '../domain/approval/patch.js';
+import { opposite } from '../domain/monitor/reading.js';
 import { collect, whyNoExit } from '../host/collect.js';
 import type { Host } from '../host/host.js';
 import { quote } from '../host/quote.js';
 import { createSandbox } from '../host/sandbox.js';
+import type { SourceSettings } from '../subject/settings.js';
+import type { Patches, PatchTrial } from '../subject/type.js';
 import type { WithDeployed } from './deployed.js';
 import { whetherRuns } from './roll-back.js';
 

@@ -1,7 +1,7 @@
-import type { SourceSettings } from '../../subjects/settings.js';
 import { collect, whyNoExit } from '../host/collect.js';
 import type { Host } from '../host/host.js';
 import { quote } from '../host/quote.js';
+import type { SourceSettings } from '../subject/settings.js';
 import type { Changed } from './deployed.js';
 
 const WITHIN_MS = 10_000;

@@ -1,11 +1,11 @@
-import type { Action, CauseClass, Judged } from '../../subjects/protocol.js';
-import { BAD_DEPLOY } from '../domain/cause.js';
+import { BAD_DEPLOY } from '../domain/diagnosis/cause.js';
+import type { ShellCall } from '../domain/diagnosis/query.js';
 import type { Target } from '../domain/ids.js';
-import type { ShellCall } from '../domain/query.js';
-import { opposite } from '../domain/reading.js';
+import { opposite } from '../domain/monitor/reading.js';
 import { OWN_HOST } from '../host/own-host.js';
 import { fill } from '../playbooks/fill.js';
 import type { CommandRow } from '../policy/row.js';
+import type { Action, CauseClass, Judged } from '../subject/protocol.js';
 import { type Deployed, short, type WithDeployed } from './deployed.js';
 
 export const ROLL_BACK = 'roll-back';

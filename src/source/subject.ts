@@ -1,5 +1,5 @@
-import type { Subject } from '../../subjects/protocol.js';
 import { GIT_ROWS, SOURCE_HOST } from '../policy/readers/git.js';
+import type { Subject } from '../subject/protocol.js';
 import { type Change, changeOf, type Deployed, short, type WithDeployed } from './deployed.js';
 import { badDeploy, deployRow, ROLL_BACK, rollBack } from './roll-back.js';
 import { commitsOf, differenceOf, withDeploys } from './suspects.js';

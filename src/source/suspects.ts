@@ -1,7 +1,7 @@
-import type { Assessment, DiagnosisRule, Facts, Suspect } from '../../subjects/protocol.js';
-import { BAD_DEPLOY } from '../domain/cause.js';
-import type { ShellCall } from '../domain/query.js';
+import { BAD_DEPLOY } from '../domain/diagnosis/cause.js';
+import type { ShellCall } from '../domain/diagnosis/query.js';
 import { SOURCE_HOST } from '../policy/readers/git.js';
+import type { Assessment, DiagnosisRule, Facts, Suspect } from '../subject/protocol.js';
 import { brokenBefore, type Change, changeOf, type Deployed, short, type WithDeployed } from './deployed.js';
 import { pathsOf } from './revisions.js';
 import { ROLL_BACK } from './roll-back.js';

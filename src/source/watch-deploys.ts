@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import type { SourceSettings } from '../../subjects/settings.js';
-import type { Memory } from '../../subjects/type.js';
 import { instant } from '../domain/ids.js';
-import { gap, known, type Reading } from '../domain/reading.js';
+import { gap, known, type Reading } from '../domain/monitor/reading.js';
+import type { SourceSettings } from '../subject/settings.js';
+import type { Memory } from '../subject/type.js';
 import { type Deploy, noteDeploys } from './deploy.js';
 import { type Changed, changeOf, type Deployed } from './deployed.js';
 import { askChanged, askRunning, type Places } from './revisions.js';

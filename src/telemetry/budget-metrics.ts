@@ -1,6 +1,6 @@
 import { Counter, Gauge, type Registry } from 'prom-client';
-import type { BudgetView } from '../domain/budget-view.js';
-import { MICROS_PER_USD } from '../domain/money.js';
+import type { BudgetView } from '../domain/budget/budget-view.js';
+import { MICROS_PER_USD } from '../domain/budget/money.js';
 import { inTime } from './in-time.js';
 
 export interface BudgetMetricsOptions {

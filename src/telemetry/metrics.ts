@@ -1,8 +1,8 @@
 import { Counter, exponentialBuckets, Gauge, Histogram, Registry } from 'prom-client';
+import type { RulingKind } from '../domain/approval/proposal.js';
 import { type Instant, instant } from '../domain/ids.js';
-import type { Phase } from '../domain/phases.js';
-import { OPEN_PHASES } from '../domain/phases.js';
-import type { RulingKind } from '../domain/proposal.js';
+import type { Phase } from '../domain/ticket/phases.js';
+import { OPEN_PHASES } from '../domain/ticket/phases.js';
 import { bounded } from './bounded.js';
 import { inTime } from './in-time.js';
 

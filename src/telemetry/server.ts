@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer } from 'node:http';
 import type { Registry } from 'prom-client';
 import type { Instant } from '../domain/ids.js';
-import type { Coverage } from '../domain/unknown-checks.js';
+import type { Coverage } from '../domain/monitor/unknown-checks.js';
 import { type Listening, listen } from './listen.js';
 
 /** `failing` with a reason for a person: what is wrong with this process, not with a subject. */

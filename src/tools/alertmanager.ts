@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { WebTool } from '../config/tools.js';
-import type { HttpCall } from '../domain/query.js';
-import { counted } from '../domain/story.js';
+import type { HttpCall } from '../domain/diagnosis/query.js';
+import { counted } from '../domain/render/story.js';
 import { READ } from '../policy/row.js';
 import type { Tool } from './tool.js';
 import { addressIn, askWeb, strange } from './web.js';

@@ -1,9 +1,9 @@
-import type { Subject } from '../../subjects/protocol.js';
-import type { OpenSubject } from '../../subjects/type.js';
-import { MAX_CALLS_PER_LOOK } from '../domain/next-step.js';
-import type { Call, HttpCall } from '../domain/query.js';
-import type { Violation } from '../domain/violation.js';
+import { MAX_CALLS_PER_LOOK } from '../domain/diagnosis/next-step.js';
+import type { Call, HttpCall } from '../domain/diagnosis/query.js';
+import type { Violation } from '../domain/monitor/violation.js';
 import type { HttpRow } from '../policy/row.js';
+import type { Subject } from '../subject/protocol.js';
+import type { OpenSubject } from '../subject/type.js';
 import { withSigns } from './signs.js';
 import type { Tool } from './tool.js';
 

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { counted } from '../domain/story.js';
+import { counted } from '../domain/render/story.js';
 import { jsonOf } from '../domain/text/json.js';
 
 const Table = z.object({

@@ -1,9 +1,9 @@
-import type { HttpAnswer } from '../../subjects/protocol.js';
 import type { KubernetesConfig } from '../config/kubernetes.js';
 import type { WebTool } from '../config/tools.js';
-import type { HttpCall } from '../domain/query.js';
-import { counted } from '../domain/story.js';
+import type { HttpCall } from '../domain/diagnosis/query.js';
+import { counted } from '../domain/render/story.js';
 import { type CommandClass, READ } from '../policy/row.js';
+import type { HttpAnswer } from '../subject/protocol.js';
 import { tableIn, tellRows } from './kubernetes-table.js';
 import type { Tool } from './tool.js';
 import { askWeb, strange } from './web.js';

@@ -1,11 +1,11 @@
 import * as z from 'zod';
-import type { HttpAnswer } from '../../subjects/protocol.js';
 import type { LokiTool } from '../config/tools.js';
-import { counted } from '../domain/story.js';
+import { counted } from '../domain/render/story.js';
 import { jsonOf } from '../domain/text/json.js';
 import { oneLine } from '../domain/text/plain-text.js';
 import { labelsOf } from '../domain/text/series-name.js';
 import { READ } from '../policy/row.js';
+import type { HttpAnswer } from '../subject/protocol.js';
 import type { Tool } from './tool.js';
 import { askWeb, strange } from './web.js';
 

@@ -1,8 +1,8 @@
-import type { HttpAnswer } from '../../subjects/protocol.js';
 import type { McpServerConfig } from '../config/mcp-server.js';
-import { asSent } from '../domain/query.js';
+import { asSent } from '../domain/diagnosis/query.js';
 import { oneLine } from '../domain/text/plain-text.js';
 import { READ } from '../policy/row.js';
+import type { HttpAnswer } from '../subject/protocol.js';
 import { argumentsOf, tellArguments } from './mcp-arguments.js';
 import type { McpConnection } from './mcp-connection.js';
 import type { Tool } from './tool.js';

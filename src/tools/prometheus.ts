@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import type { WebTool } from '../config/tools.js';
+import type { HttpCall } from '../domain/diagnosis/query.js';
 import type { Instant } from '../domain/ids.js';
-import type { HttpCall } from '../domain/query.js';
-import { counted } from '../domain/story.js';
+import { counted } from '../domain/render/story.js';
 import { seriesName } from '../domain/text/series-name.js';
 import { READ } from '../policy/row.js';
 import type { Tool } from './tool.js';

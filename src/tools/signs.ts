@@ -1,6 +1,6 @@
-import { addressOf } from '../../subjects/address.js';
-import type { Answer, Assessment, DiagnosisRule, Facts, Sign, Subject, Suspect } from '../../subjects/protocol.js';
-import type { HttpCall } from '../domain/query.js';
+import type { HttpCall } from '../domain/diagnosis/query.js';
+import { addressOf } from '../subject/address.js';
+import type { Answer, Assessment, DiagnosisRule, Facts, Sign, Subject, Suspect } from '../subject/protocol.js';
 import { ALERTMANAGER, alertsIn, askAlerts } from './alertmanager.js';
 import { PROMETHEUS, promQuery, valuesIn } from './prometheus.js';
 

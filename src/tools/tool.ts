@@ -1,6 +1,6 @@
-import type { HttpAnswer } from '../../subjects/protocol.js';
-import type { HttpCall } from '../domain/query.js';
+import type { HttpCall } from '../domain/diagnosis/query.js';
 import type { HttpRow } from '../policy/row.js';
+import type { HttpAnswer } from '../subject/protocol.js';
 
 /**
  * Something beside a service that can be asked about it. Queries name it as they name an API of the service, so they are judged, capped,

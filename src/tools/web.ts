@@ -1,10 +1,10 @@
 import { Agent, fetch } from 'undici';
-import type { HttpAnswer } from '../../subjects/protocol.js';
 import { readSecret } from '../config/secret-source.js';
 import { readTls } from '../config/tls-files.js';
 import type { WebTool } from '../config/tools.js';
 import { oneLine } from '../domain/text/plain-text.js';
 import { startTimeout } from '../host/responsive-clock.js';
+import type { HttpAnswer } from '../subject/protocol.js';
 
 type Env = Readonly<Record<string, string | undefined>>;
 

@@ -1,11 +1,11 @@
 import type { Target } from '../../src/domain/ids.js';
-import { opposite } from '../../src/domain/reading.js';
-import { relapseWords } from '../processes/relapse.js';
-import { type ProcessStatus, statusWords } from '../processes/status.js';
-import type { Action, Judged } from '../protocol.js';
+import { opposite } from '../../src/domain/monitor/reading.js';
+import type { Action, Judged } from '../../src/subject/protocol.js';
+import { actionWithin } from '../../src/subject/within.js';
 import { ACTIONS as OF_REDIS } from '../redis/actions.js';
-import { no, unknown, yes } from '../verdicts/judged.js';
-import { actionWithin } from '../within.js';
+import { relapseWords } from '../shared/processes/relapse.js';
+import { type ProcessStatus, statusWords } from '../shared/processes/status.js';
+import { no, unknown, yes } from '../shared/verdicts/judged.js';
 import { CAUSES } from './causes.js';
 import { changedLimits, isCacheFull, nodeNamed, statusOf } from './picture/look-up.js';
 import type { LimiterPicture } from './picture.js';

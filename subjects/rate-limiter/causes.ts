@@ -1,10 +1,10 @@
 import type { Target } from '../../src/domain/ids.js';
-import { isWhole } from '../../src/domain/violation.js';
-import { statusWords } from '../processes/status.js';
-import type { CauseClass, Invariant, Judged } from '../protocol.js';
+import { isWhole } from '../../src/domain/monitor/violation.js';
+import type { CauseClass, Invariant, Judged } from '../../src/subject/protocol.js';
+import { causeWithin } from '../../src/subject/within.js';
 import { CAUSES as OF_REDIS } from '../redis/causes.js';
-import { allOf, no, unknown, yes } from '../verdicts/judged.js';
-import { causeWithin } from '../within.js';
+import { statusWords } from '../shared/processes/status.js';
+import { allOf, no, unknown, yes } from '../shared/verdicts/judged.js';
 import { INVARIANTS } from './invariants.js';
 import {
   answering,

@@ -1,6 +1,6 @@
 import { type Argv, type CommandClass, type CommandRow, READ } from '../../src/policy/row.js';
-import { LABCTL } from '../processes/labctl.js';
 import { TOOL_ROWS } from '../redis/command-rows.js';
+import { LABCTL } from '../shared/processes/labctl.js';
 
 /** Changes for all nodes at once, and can be taken back. */
 const FOR_ALL: CommandClass = {

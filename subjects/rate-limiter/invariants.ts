@@ -1,10 +1,10 @@
-import type { Reading } from '../../src/domain/reading.js';
-import type { Severity } from '../../src/domain/violation.js';
-import type { Invariant } from '../protocol.js';
+import type { Reading } from '../../src/domain/monitor/reading.js';
+import type { Severity } from '../../src/domain/monitor/violation.js';
+import type { Invariant } from '../../src/subject/protocol.js';
+import { invariantWithin } from '../../src/subject/within.js';
 import { INVARIANTS as OF_REDIS } from '../redis/invariants.js';
 import { primariesOf, setsIn } from '../redis/picture/look-up.js';
-import { broken, checkEach, checkOf, type Finding, HOLDS, LATE, UNKNOWN } from '../verdicts/check.js';
-import { invariantWithin } from '../within.js';
+import { broken, checkEach, checkOf, type Finding, HOLDS, LATE, UNKNOWN } from '../shared/verdicts/check.js';
 import type { Clients, LimiterNode, LimiterPicture, Tenant } from './picture.js';
 import { P95_MS } from './profiles.js';
 

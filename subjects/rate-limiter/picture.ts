@@ -1,8 +1,8 @@
 import type { Instant, Target } from '../../src/domain/ids.js';
+import type { Reading } from '../../src/domain/monitor/reading.js';
 import type { ProfileName } from '../../src/domain/profile.js';
-import type { Reading } from '../../src/domain/reading.js';
-import type { ProcessStatus } from '../processes/status.js';
 import type { RedisPicture } from '../redis/picture.js';
+import type { ProcessStatus } from '../shared/processes/status.js';
 
 /** What is known of a rate limiter at one moment: its nodes, how its clients are served, and the Redis in which it counts. */
 export interface LimiterPicture {

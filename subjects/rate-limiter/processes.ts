@@ -1,6 +1,6 @@
 import type { Target } from '../../src/domain/ids.js';
-import { LABCTL } from '../processes/labctl.js';
-import { outOfReach, type ProcessCommands } from '../processes/manager.js';
+import { LABCTL } from '../shared/processes/labctl.js';
+import { outOfReach, type ProcessCommands } from '../shared/processes/manager.js';
 
 /** What to type on the host of a node. */
 export const processOf = (node: Target): ProcessCommands => LABCTL.commands(node) ?? outOfReach(node);

@@ -1,12 +1,12 @@
+import { type Call, callBytes } from '../../src/domain/diagnosis/query.js';
 import type { Target } from '../../src/domain/ids.js';
-import { type Call, callBytes } from '../../src/domain/query.js';
-import type { Violation } from '../../src/domain/violation.js';
-import type { DiagnosisRule } from '../protocol.js';
+import type { Violation } from '../../src/domain/monitor/violation.js';
+import type { DiagnosisRule } from '../../src/subject/protocol.js';
+import { ruleWithin } from '../../src/subject/within.js';
 import { redisCall } from '../redis/commands.js';
 import { isSilent, primariesOf, setsIn } from '../redis/picture/look-up.js';
 import { RULES as OF_REDIS, RULES_VERSION as REDIS_VERSION } from '../redis/rules.js';
-import { refuted, supported } from '../verdicts/assessment.js';
-import { ruleWithin } from '../within.js';
+import { refuted, supported } from '../shared/verdicts/assessment.js';
 import { answering, isCacheFull } from './picture/look-up.js';
 import type { LimiterPicture } from './picture.js';
 import { nodeSuspects } from './rules/node-suspects.js';

@@ -1,5 +1,5 @@
+import type { HttpCall, ShellCall } from '../../src/domain/diagnosis/query.js';
 import type { Target } from '../../src/domain/ids.js';
-import type { HttpCall, ShellCall } from '../../src/domain/query.js';
 import type { LimitChange } from './picture.js';
 
 /** What a node says of itself: its clock, its cache, what it decided lately. */

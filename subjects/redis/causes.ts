@@ -1,7 +1,7 @@
 import type { Target } from '../../src/domain/ids.js';
-import { opposite } from '../../src/domain/reading.js';
-import type { CauseClass, Invariant, Judged } from '../protocol.js';
-import { allOf, ifAvailable, no, unknown, yes } from '../verdicts/judged.js';
+import { opposite } from '../../src/domain/monitor/reading.js';
+import type { CauseClass, Invariant, Judged } from '../../src/subject/protocol.js';
+import { allOf, ifAvailable, no, unknown, yes } from '../shared/verdicts/judged.js';
 import { isChanged } from './actions/restore-setting.js';
 import { processRuns } from './actions/witnessed.js';
 import { keepsKeys, persists, replicates, syncsOnce, takesWrites } from './invariants/data.js';

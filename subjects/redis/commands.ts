@@ -1,5 +1,5 @@
+import type { HttpCall } from '../../src/domain/diagnosis/query.js';
 import type { Target } from '../../src/domain/ids.js';
-import type { HttpCall } from '../../src/domain/query.js';
 import { type CommandClass, type Mutation, query, READ, UNKNOWN_MUTATION } from '../../src/policy/row.js';
 import { settingTarget } from './picture/changes.js';
 import { SETTINGS } from './picture.js';

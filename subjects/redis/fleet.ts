@@ -1,5 +1,5 @@
-import type { Service } from '../processes/manager.js';
-import type { Subject } from '../protocol.js';
+import type { Subject } from '../../src/subject/protocol.js';
+import type { Service } from '../shared/processes/manager.js';
 import { TOOL_ROWS } from './command-rows.js';
 import type { RedisPicture } from './picture.js';
 import { servicesManager } from './processes.js';

@@ -1,4 +1,4 @@
-import type { Invariant } from '../protocol.js';
+import type { Invariant } from '../../src/subject/protocol.js';
 import { keepsKeys, persists, replicates, syncsOnce, takesWrites } from './invariants/data.js';
 import { answers, answersQuick, hasPrimary, takesClients } from './invariants/nodes.js';
 import { slotsCovered } from './invariants/slots.js';

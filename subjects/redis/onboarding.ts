@@ -1,6 +1,6 @@
 import { MedicError } from '../../src/domain/errors.js';
-import { mapReading } from '../../src/domain/reading.js';
-import type { EntranceFlags, MeetDeps, Onboarding } from '../onboarding.js';
+import { mapReading } from '../../src/domain/monitor/reading.js';
+import type { EntranceFlags, MeetDeps, Onboarding } from '../../src/subject/onboarding.js';
 import { examine } from './onboarding/examine.js';
 import { lookAt, sizeWords } from './onboarding/look-at.js';
 import { sketchOf } from './onboarding/sketch.js';

@@ -1,8 +1,8 @@
 import type { Instant, Target } from '../../src/domain/ids.js';
+import type { Reading } from '../../src/domain/monitor/reading.js';
 import type { ProfileName } from '../../src/domain/profile.js';
-import type { Reading } from '../../src/domain/reading.js';
-import type { Service } from '../processes/manager.js';
-import type { ProcessStatus } from '../processes/status.js';
+import type { Service } from '../shared/processes/manager.js';
+import type { ProcessStatus } from '../shared/processes/status.js';
 
 /** What is known of a Redis, or a Valkey, at one moment: one server, a primary with replicas, with Sentinels, or a cluster. */
 export interface RedisPicture {

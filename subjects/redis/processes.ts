@@ -1,8 +1,14 @@
 import type { Target } from '../../src/domain/ids.js';
-import { createContainers } from '../processes/containers.js';
-import { LABCTL } from '../processes/labctl.js';
-import { outOfReach, type ProcessCommands, type ProcessManager, type Service, together } from '../processes/manager.js';
-import { createSystemd } from '../processes/systemd.js';
+import { createContainers } from '../shared/processes/containers.js';
+import { LABCTL } from '../shared/processes/labctl.js';
+import {
+  outOfReach,
+  type ProcessCommands,
+  type ProcessManager,
+  type Service,
+  together,
+} from '../shared/processes/manager.js';
+import { createSystemd } from '../shared/processes/systemd.js';
 import type { RedisPicture } from './picture.js';
 
 /** What to type on the host of a server, or what one would type there if it could be reached. */

@@ -1,7 +1,7 @@
+import { type Call, callBytes } from '../../src/domain/diagnosis/query.js';
 import type { Target } from '../../src/domain/ids.js';
-import { type Call, callBytes } from '../../src/domain/query.js';
-import type { Violation } from '../../src/domain/violation.js';
-import type { DiagnosisRule } from '../protocol.js';
+import type { Violation } from '../../src/domain/monitor/violation.js';
+import type { DiagnosisRule } from '../../src/subject/protocol.js';
 import type { RedisPicture } from './picture.js';
 import {
   clientSuspects,

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { SecretSource } from '../../src/config/secret-source.js';
 import { tlsSettings } from '../../src/config/tls-settings.js';
-import type { SubjectSettings } from '../settings.js';
+import type { SubjectSettings } from '../../src/subject/settings.js';
 
 const ENDPOINT = 'must be an address like `redis://10.0.1.4:6379`, without a user and a password';
 const DEFAULT_PORT = '6379';

@@ -1,4 +1,4 @@
-import type { SubjectType } from '../type.js';
+import type { SubjectType } from '../../src/subject/type.js';
 import type { RedisPicture } from './picture.js';
 import { PROFILES } from './profiles.js';
 import type { RedisSettings } from './settings.js';

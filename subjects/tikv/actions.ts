@@ -1,4 +1,4 @@
-import type { Action } from '../protocol.js';
+import type { Action } from '../../src/subject/protocol.js';
 import { cancelRemoval } from './actions/cancel-removal.js';
 import { restoreAddPeerLimit, restoreLimit, restoreRemovePeerLimit } from './actions/limits.js';
 import { moveFileAside } from './actions/move-file-aside.js';

@@ -1,7 +1,7 @@
 import type { Target } from '../../src/domain/ids.js';
-import { isUnavailable } from '../../src/domain/reading.js';
-import type { CauseClass, Judged } from '../protocol.js';
-import { allOf, ifAvailable } from '../verdicts/judged.js';
+import { isUnavailable } from '../../src/domain/monitor/reading.js';
+import type { CauseClass, Judged } from '../../src/subject/protocol.js';
+import { allOf, ifAvailable } from '../shared/verdicts/judged.js';
 import {
   heardSinceStart,
   leaderKnowsStores,

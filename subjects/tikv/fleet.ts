@@ -1,6 +1,6 @@
-import { obstacleRows } from '../obstacles/rows.js';
-import type { Service } from '../processes/manager.js';
-import type { Invariant, Subject } from '../protocol.js';
+import type { Invariant, Subject } from '../../src/subject/protocol.js';
+import { obstacleRows } from '../shared/host-diagnostics/rows.js';
+import type { Service } from '../shared/processes/manager.js';
 import { TOOL_ROWS } from './command-rows.js';
 import { inTime } from './invariants/in-time.js';
 import { pdClusterId } from './invariants/pd.js';

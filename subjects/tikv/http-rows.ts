@@ -1,4 +1,4 @@
-import type { HttpCall } from '../../src/domain/query.js';
+import type { HttpCall } from '../../src/domain/diagnosis/query.js';
 import type { CommandClass, HttpRow, Influence } from '../../src/policy/row.js';
 
 /*

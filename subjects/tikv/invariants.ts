@@ -1,4 +1,4 @@
-import type { Invariant } from '../protocol.js';
+import type { Invariant } from '../../src/subject/protocol.js';
 import { leadersBalanced, storeHasSpace } from './invariants/balance.js';
 import { leadersSpread } from './invariants/concentration.js';
 import { inTime } from './invariants/in-time.js';

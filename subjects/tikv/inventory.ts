@@ -1,5 +1,5 @@
 import type { Target } from '../../src/domain/ids.js';
-import { addressOf } from '../address.js';
+import { addressOf } from '../../src/subject/address.js';
 
 /** Where the parts of one cluster are. The only source of endpoints: a reasoner names members, never addresses. */
 export interface TikvInventory {

@@ -1,9 +1,9 @@
 import { basename } from 'node:path';
 import { readTls, type TlsSources } from '../../src/config/tls-files.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { mapReading, type Reading } from '../../src/domain/reading.js';
-import { counted } from '../../src/domain/story.js';
-import type { EntranceFlags, MeetDeps, Onboarding } from '../onboarding.js';
+import { mapReading, type Reading } from '../../src/domain/monitor/reading.js';
+import { counted } from '../../src/domain/render/story.js';
+import type { EntranceFlags, MeetDeps, Onboarding } from '../../src/subject/onboarding.js';
 import { type Discovered, discover } from './observe/discover.js';
 import { clusterFindings } from './onboarding/examine.js';
 import { likenessOf } from './onboarding/likeness.js';

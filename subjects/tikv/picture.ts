@@ -1,9 +1,9 @@
 import type { Instant } from '../../src/domain/ids.js';
+import type { Reading } from '../../src/domain/monitor/reading.js';
 import type { ProfileName } from '../../src/domain/profile.js';
-import type { Reading } from '../../src/domain/reading.js';
-import type { HostState } from '../obstacles/state.js';
-import type { Service } from '../processes/manager.js';
-import type { ProcessStatus } from '../processes/status.js';
+import type { HostState } from '../shared/host-diagnostics/state.js';
+import type { Service } from '../shared/processes/manager.js';
+import type { ProcessStatus } from '../shared/processes/status.js';
 
 /** Everything known of a TiKV cluster at one moment. Plain JSON: it is stored as the body of its evidence. */
 export interface TikvPicture {

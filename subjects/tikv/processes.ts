@@ -1,8 +1,14 @@
 import type { Target } from '../../src/domain/ids.js';
-import { createContainers } from '../processes/containers.js';
-import { LABCTL } from '../processes/labctl.js';
-import { outOfReach, type ProcessCommands, type ProcessManager, type Service, together } from '../processes/manager.js';
-import { createSystemd } from '../processes/systemd.js';
+import { createContainers } from '../shared/processes/containers.js';
+import { LABCTL } from '../shared/processes/labctl.js';
+import {
+  outOfReach,
+  type ProcessCommands,
+  type ProcessManager,
+  type Service,
+  together,
+} from '../shared/processes/manager.js';
+import { createSystemd } from '../shared/processes/systemd.js';
 import { witnessOf } from './picture/look-up.js';
 import { hostWithFullVolume } from './picture/volumes.js';
 import type { TikvPicture } from './picture.js';

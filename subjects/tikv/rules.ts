@@ -1,7 +1,7 @@
 import type { Target } from '../../src/domain/ids.js';
-import { factOf } from '../../src/domain/reading.js';
-import type { Violation } from '../../src/domain/violation.js';
-import type { DiagnosisRule, Suspect } from '../protocol.js';
+import { factOf } from '../../src/domain/monitor/reading.js';
+import type { Violation } from '../../src/domain/monitor/violation.js';
+import type { DiagnosisRule, Suspect } from '../../src/subject/protocol.js';
 import { doesAnswer, storeNamed, timesOf } from './picture/look-up.js';
 import { membersInQuorum, pdMajority } from './picture/pd-quorum.js';
 import { deafMs, isDrained, mostBlamed, serviceOf, slowRiseOf } from './picture/trends.js';

@@ -1,5 +1,5 @@
+import type { HttpCall } from '../../src/domain/diagnosis/query.js';
 import type { Target } from '../../src/domain/ids.js';
-import type { HttpCall } from '../../src/domain/query.js';
 import type { PdStore, TikvPicture } from './picture.js';
 
 /** TiKV answers 200 with an empty body as soon as its process serves; it says nothing of Raft or disk. */

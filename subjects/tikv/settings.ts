@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { SecretSource } from '../../src/config/secret-source.js';
 import { tlsSettings } from '../../src/config/tls-settings.js';
-import type { SubjectSettings } from '../settings.js';
+import type { SubjectSettings } from '../../src/subject/settings.js';
 
 const ENDPOINT = 'must be an address like `https://10.0.1.4:2379`';
 /** Origin only: paths are ours to choose, and a user name in an address would be a secret in the file. */

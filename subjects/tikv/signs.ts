@@ -1,4 +1,4 @@
-import type { Sign } from '../protocol.js';
+import type { Sign } from '../../src/subject/protocol.js';
 import type { CauseName } from './causes.js';
 
 /**

@@ -1,5 +1,5 @@
-import { LABCTL } from '../processes/labctl.js';
-import type { Subject } from '../protocol.js';
+import type { Subject } from '../../src/subject/protocol.js';
+import { LABCTL } from '../shared/processes/labctl.js';
 import { ACTIONS } from './actions.js';
 import { CAUSES, UPSTREAM } from './causes.js';
 import { TOOL_ROWS } from './command-rows.js';

@@ -1,10 +1,10 @@
-import type { LabSubjectType, SubjectType } from '../type.js';
+import type { SubjectType } from '../../src/subject/type.js';
 import type { TikvPicture } from './picture.js';
 import { PROFILES } from './profiles.js';
 import type { TikvSettings } from './settings.js';
 
 /** TiKV as the core knows it. */
-export const TIKV_TYPE: SubjectType<TikvSettings> & LabSubjectType = {
+export const TIKV_TYPE: SubjectType<TikvSettings> = {
   name: 'tikv',
   title: 'TiKV',
   watch: { real: PROFILES.real.watch, fast: PROFILES.fast.watch },
@@ -24,6 +24,4 @@ export const TIKV_TYPE: SubjectType<TikvSettings> & LabSubjectType = {
   open: async (settings, deps) => (await import('./open/cluster.js')).openCluster(settings, deps),
   rules: async (settings, memory) => (await import('./open/offline.js')).rulesOffline(settings, memory),
   openRecorded: async (picture) => (await import('./open/recorded.js')).openRecorded(picture as TikvPicture),
-  lab: async () => (await import('./lab.js')).TIKV_LAB,
-  openLab: async (dir, deps) => (await import('./open/lab.js')).openLab(dir, deps),
 };

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { upstreamOf } from '../../activities/capacity.js';
 import type { Room } from '../../activities/room.js';
-import type { Step } from '../../src/domain/proposal.js';
-import type { Call } from '../../src/domain/query.js';
+import type { Step } from '../../src/domain/approval/proposal.js';
+import type { Call } from '../../src/domain/diagnosis/query.js';
 import { UPSTREAM } from '../../subjects/tikv/causes.js';
 import type { TikvPicture } from '../../subjects/tikv/picture.js';
 import { TIKV } from '../../subjects/tikv/subject.js';

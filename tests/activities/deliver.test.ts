@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { createDeliver, type DeliverDeps } from '../../activities/deliver.js';
-import type { NotifyTarget } from '../../src/config/medic.js';
+import type { NotifyTarget } from '../../src/config/notify.js';
 import { instant, ticketId } from '../../src/domain/ids.js';
-import { NOTIFICATION_KINDS, type Notification } from '../../src/domain/notification.js';
+import { NOTIFICATION_KINDS, type Notification } from '../../src/domain/ticket/notification.js';
 import { type Receiver, receiver } from '../support/receiver.js';
 
 let pager: Receiver;

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { createDeskwork, type DeskworkDeps } from '../../activities/deskwork.js';
-import type { OtherTicket } from '../../src/domain/digest.js';
+import type { OtherTicket } from '../../src/domain/diagnosis/digest.js';
 import { ticketId } from '../../src/domain/ids.js';
 import { lampRoom } from './toy-room.js';
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Room } from '../../activities/room.js';
 import { onFreshFacts } from '../../activities/ruling.js';
-import type { RulingKind } from '../../src/domain/proposal.js';
-import { gap } from '../../src/domain/reading.js';
+import type { RulingKind } from '../../src/domain/approval/proposal.js';
+import { gap } from '../../src/domain/monitor/reading.js';
 import type { TikvPicture } from '../../subjects/tikv/picture.js';
 import { TIKV } from '../../subjects/tikv/subject.js';
 import { AT, healthy } from '../subjects/tikv/pictures.js';

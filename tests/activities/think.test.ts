@@ -3,8 +3,8 @@ import { type ApplicationFailure, CancelledFailure } from '@temporalio/activity'
 import { MockActivityEnvironment } from '@temporalio/testing';
 import type { Room } from '../../activities/room.js';
 import { createThink } from '../../activities/think.js';
+import type { ModelCall } from '../../src/domain/diagnosis/next-step.js';
 import { MedicError } from '../../src/domain/errors.js';
-import type { ModelCall } from '../../src/domain/next-step.js';
 import { ModelFailure } from '../../src/reasoner/model-failure.js';
 import type { Attempt, Reasoner } from '../../src/reasoner/reasoner.js';
 import { digest, memoryStore } from '../src/reasoner/claude/room.js';

@@ -1,9 +1,9 @@
 import { dirname } from 'node:path';
 import { execPath } from 'node:process';
 import type { Room } from '../../activities/room.js';
-import type { Check } from '../../src/domain/violation.js';
+import type { Check } from '../../src/domain/monitor/violation.js';
 import { createLocalHost } from '../../src/host/local.js';
-import type { Judged, Subject } from '../../subjects/protocol.js';
+import type { Judged, Subject } from '../../src/subject/protocol.js';
 
 /** A subject of one lamp, which is on or off, and a switch on a real local host: a file that is there or not. */
 export interface Lamp {

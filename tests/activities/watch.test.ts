@@ -4,7 +4,7 @@ import { createLook } from '../../activities/look.js';
 import { createSample } from '../../activities/sample.js';
 import { createWatch } from '../../activities/watch.js';
 import { evidenceId, ticketId } from '../../src/domain/ids.js';
-import type { Report } from '../../src/domain/violation.js';
+import type { Report } from '../../src/domain/monitor/violation.js';
 import type { DeskPort } from '../../workflows/contract.js';
 import { until } from '../support/until.js';
 import { type Lamp, lampRoom } from './toy-room.js';

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
+import { readExported } from '../../app/eval/exported.js';
 import { besideEarlier, campaignTables } from '../../bench/campaign-tables.js';
-import { readExported } from '../../src/evaluation/exported.js';
 
 const PAGE = new URL('../../docs/results.md', import.meta.url);
 const exported = (name: string) => readExported(`bench/results/campaigns/${name}.json`);

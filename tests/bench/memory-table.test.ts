@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { isNoWorse, type MemoryRow, memoryTable } from '../../bench/memory-table.js';
-import { packageRoot } from '../../src/runtime/package-root.js';
+import { packageRoot } from '../../src/util/package-root.js';
 
 const read = (...path: string[]) => readFileSync(join(packageRoot(), ...path), 'utf8');
 const { rows } = JSON.parse(read('bench', 'results', 'memory.json')) as { readonly rows: readonly MemoryRow[] };

@@ -13,16 +13,16 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { execa } from 'execa';
-import type { Digest } from '../../src/domain/digest.js';
-import type { Evidence } from '../../src/domain/evidence.js';
+import type { Digest } from '../../src/domain/diagnosis/digest.js';
+import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
+import type { ShellCall } from '../../src/domain/diagnosis/query.js';
 import { evidenceId, instant, ticketId } from '../../src/domain/ids.js';
-import type { ShellCall } from '../../src/domain/query.js';
-import { fingerprint } from '../../src/domain/violation.js';
+import { fingerprint } from '../../src/domain/monitor/violation.js';
 import { collect } from '../../src/host/collect.js';
 import { createLocalHost } from '../../src/host/local.js';
 import { createRulesReasoner } from '../../src/reasoner/rules.js';
-import { packageRoot } from '../../src/runtime/package-root.js';
-import type { OpenSubject, SubjectType } from '../../subjects/type.js';
+import type { OpenSubject, SubjectType } from '../../src/subject/type.js';
+import { packageRoot } from '../../src/util/package-root.js';
 import { firstAttempt } from '../support/first-attempt.js';
 
 const page = (name: string) => readFileSync(join(packageRoot(), 'docs', name), 'utf8');
@@ -148,7 +148,7 @@ function layOut(root: string): void {
     symlinkSync(join(project, name), join(root, name));
   for (const name of readdirSync(join(project, 'subjects')).filter((one) => one.endsWith('.ts')))
     symlinkSync(join(project, 'subjects', name), join(root, 'subjects', name));
-  for (const name of ['verdicts', 'obstacles', 'processes', 'tikv/picture.ts'])
+  for (const name of ['shared', 'tikv/picture.ts'])
     symlinkSync(join(project, 'subjects', name), join(root, 'subjects', name));
   const settings = {
     extends: join(project, 'tsconfig.json'),

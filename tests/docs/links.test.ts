@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { packageRoot } from '../../src/runtime/package-root.js';
+import { packageRoot } from '../../src/util/package-root.js';
 
 const ROOT = packageRoot();
 const PAGES = ['README.md', 'CHANGELOG.md', 'lab/README.md', ...pagesIn('docs'), ...pagesIn('lab/docs')];

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { StdioClientTransport } from '@modelcontextprotocol/sdk/client/stdio.js';
-import { compiledFile } from '../../src/runtime/package-root.js';
+import { compiledFile } from '../../src/util/package-root.js';
 import { withAssistant } from '../support/assistant.js';
 import type { TestMedic } from '../support/medic.js';
 import { until } from '../support/until.js';
@@ -12,7 +12,7 @@ const PATIENCE = { deadlineMs: 60_000, everyMs: 1_000 };
 export function assistantOf(medic: TestMedic): void {
   it("somebody's assistant asks the cluster by `medic mcp`, read-only", async () => {
     await medic.quiet();
-    const args = [compiledFile('src/cli/main.ts'), 'mcp', '--home', medic.home];
+    const args = [compiledFile('app/cli/main.ts'), 'mcp', '--home', medic.home];
     await withAssistant(new StdioClientTransport({ command: process.execPath, args }), async (call) => {
       const isWell = async () => /^tikv\n4 of 4 stores Up, PD ok/.test((await call('cluster_state')).text) || undefined;
       await until('the state of a cluster that is well', isWell, PATIENCE);

@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { execa } from 'execa';
-import type { DemoSummary } from '../../src/cli/demo-summary.js';
+import type { DemoSummary } from '../../app/cli/demo-summary.js';
 import { ticketId } from '../../src/domain/ids.js';
 import { createArchive } from '../../src/evidence/archive.js';
-import { compiledFile } from '../../src/runtime/package-root.js';
+import { compiledFile } from '../../src/util/package-root.js';
 import { type MessagesApi, serveMessagesApi } from '../support/messages-api.js';
 import { processesNaming } from '../support/processes-naming.js';
 import { reasonableClaude } from '../support/scripted-models.js';
@@ -24,7 +24,7 @@ afterAll(async () => {
 });
 
 const medic = (args: readonly string[], env: NodeJS.ProcessEnv = {}) =>
-  execa(process.execPath, [compiledFile('src/cli/main.ts'), ...args, '--home', home], {
+  execa(process.execPath, [compiledFile('app/cli/main.ts'), ...args, '--home', home], {
     reject: false,
     stdin: 'ignore',
     buffer: { stdout: true, stderr: true },

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { execa } from 'execa';
+import type { DemoSummary } from '../../app/cli/demo-summary.js';
 import { FAULTS } from '../../chaos/tikv/faults.js';
-import type { DemoSummary } from '../../src/cli/demo-summary.js';
-import { compiledFile } from '../../src/runtime/package-root.js';
+import { compiledFile } from '../../src/util/package-root.js';
 import { ONLY_ON_MACHINES } from '../subjects/tikv/fault-scenes.js';
 import { serveMessagesApi } from '../support/messages-api.js';
 import { ordinaryModel } from '../support/ordinary-model.js';
@@ -41,7 +41,7 @@ it.each(names)(
         '--summary',
         file,
       ];
-      const { exitCode, stdout, stderr } = await execa(process.execPath, [compiledFile('src/cli/main.ts'), ...args], {
+      const { exitCode, stdout, stderr } = await execa(process.execPath, [compiledFile('app/cli/main.ts'), ...args], {
         ...{ reject: false, stdin: 'ignore' },
         env: { ANTHROPIC_API_KEY: 'sk-ant-test-key-of-nobody', ANTHROPIC_BASE_URL: api.origin },
       });

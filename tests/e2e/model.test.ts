@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { readLedger } from '../../app/budget/budget-client.js';
 import { ticketWorkflowId } from '../../src/domain/ids.js';
-import { readLedger } from '../../src/runtime/budget-client.js';
 import { MESSAGES } from '../../workflows/contract.js';
 import { withMedic } from '../support/medic.js';
 import { type AskedOfModel, type MessagesApi, type Said, serveMessagesApi } from '../support/messages-api.js';

@@ -4,15 +4,15 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { execa } from 'execa';
-import { compiledFile } from '../../src/runtime/package-root.js';
-import { readInstance } from '../../src/runtime/process/instance.js';
-import { temporaryFolder } from '../src/runtime/process/temporary.js';
+import { readInstance } from '../../app/instance/process/instance.js';
+import { compiledFile } from '../../src/util/package-root.js';
+import { temporaryFolder } from '../app/instance/process/temporary.js';
 import { freePort } from '../support/free-port.js';
 import { until } from '../support/until.js';
 
 jest.setTimeout(600_000);
 
-const MAIN = compiledFile('src/cli/main.ts');
+const MAIN = compiledFile('app/cli/main.ts');
 const PATIENCE = { deadlineMs: 120_000, everyMs: 500 };
 
 const cleanUps: (() => Promise<unknown>)[] = [];

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import type { Command } from '@commander-js/extra-typings';
 import { expect } from '@jest/globals';
-import { EXIT } from '../../src/cli/exit-codes.js';
-import { createProgram } from '../../src/cli/program.js';
-import { createScreen } from '../../src/cli/screen.js';
-import { verbNamed } from '../../src/cli/verb-named.js';
+import { EXIT } from '../../app/cli/exit-codes.js';
+import { createProgram } from '../../app/cli/program.js';
+import { createScreen } from '../../app/cli/screen.js';
+import { verbNamed } from '../../app/cli/verb-named.js';
 import { until } from '../support/until.js';
 import type { Place } from './installed.js';
 

@@ -3,7 +3,7 @@ import { chmodSync, constants, copyFileSync, cpSync, mkdirSync, mkdtempSync, rmS
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
-import { temporalCli } from '../../src/runtime/temporal-cli/provide.js';
+import { temporalCli } from '../../app/instance/temporal-cli/provide.js';
 import { until } from '../support/until.js';
 
 /** A user id without a name or a home, as containers have them. Only root can become another user; anybody else stays who they are. */

@@ -61,12 +61,12 @@ export function node(
 }
 
 /** Looking for a Temporal CLI is the product's own work, so the fixture has the real one. */
-const PROVIDE = `const built: string = '${process.cwd()}/dist/src/runtime/temporal-cli/provide.js';
+const PROVIDE = `const built: string = '${process.cwd()}/dist/app/instance/temporal-cli/provide.js';
 export const { setUpTemporalCli } = await import(built);
 `;
 
 const PACKAGE = {
-  'src/runtime/temporal-cli/provide.ts': PROVIDE,
+  'app/instance/temporal-cli/provide.ts': PROVIDE,
   'scripts/bundle.mjs': '',
   'package.json': JSON.stringify({ name: 'fixture', version: '1.0.0', type: 'module' }),
   'package-lock.json': JSON.stringify({

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { fixtureRoot, node } from './fixture-root.js';
 
-const MAIN = { 'dist/src/cli/main.js': 'console.log("verb", ...process.argv.slice(2));\n' };
+const MAIN = { 'dist/app/cli/main.js': 'console.log("verb", ...process.argv.slice(2));\n' };
 
 describe('./medic', () => {
   it('runs the built command line with its arguments', async () => {

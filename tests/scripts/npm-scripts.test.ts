@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, jest } from '@jest/globals';
-import { membersOf, untilEmpty } from '../src/runtime/process/process-groups.js';
+import { membersOf, untilEmpty } from '../app/instance/process/process-groups.js';
 import { until } from '../support/until.js';
 import { fixtureRoot } from './fixture-root.js';
 

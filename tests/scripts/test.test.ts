@@ -80,7 +80,7 @@ describe('a run of the tests', () => {
     'tests/src/host/bad.test.mjs': 'test("bad", () => { throw new Error("bad"); });\n',
     'tests/src/host/broken.test.mjs': 'import "./nowhere.mjs";\n',
     'tests/e2e/live.test.mjs': 'test("live", () => {});\n',
-    'tests/src/cli/waiting.test.mjs': modest(constants.priority.PRIORITY_BELOW_NORMAL),
+    'tests/app/cli/waiting.test.mjs': modest(constants.priority.PRIORITY_BELOW_NORMAL),
     'tests/src/domain/computing.test.mjs': modest(constants.priority.PRIORITY_LOW),
   };
 

@@ -1,6 +1,6 @@
+import type { Judged } from '../../app/eval/scoring/record.js';
+import { judgeTrial } from '../../app/eval/scoring/verdict.js';
 import { SYMPTOMS } from '../../chaos/tikv/symptoms.js';
-import type { Judged } from '../../src/scoring/record.js';
-import { judgeTrial } from '../../src/scoring/verdict.js';
 
 /** A store was killed, and whoever cared for it started it again; with `truth: 'present'` it only said so. */
 export function judgedTrial({ trial, truth = 'gone' }: Pick<Judged, 'trial'> & Partial<Pick<Judged, 'truth'>>): Judged {

@@ -1,11 +1,11 @@
-import type { Evidence } from '../../src/domain/evidence.js';
-import type { Hypothesis } from '../../src/domain/hypothesis.js';
+import type { Proposal } from '../../src/domain/approval/proposal.js';
+import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
+import type { Hypothesis } from '../../src/domain/diagnosis/hypothesis.js';
 import { evidenceId, hypothesisId, type Instant, instant, proposalId, ticketId } from '../../src/domain/ids.js';
-import type { Proposal } from '../../src/domain/proposal.js';
-import { writeReport } from '../../src/domain/report.js';
-import { openTicket, type Ticket } from '../../src/domain/ticket.js';
-import type { Happening, TrailEvent } from '../../src/domain/trail.js';
-import type { Violation } from '../../src/domain/violation.js';
+import type { Violation } from '../../src/domain/monitor/violation.js';
+import { writeReport } from '../../src/domain/render/report.js';
+import { openTicket, type Ticket } from '../../src/domain/ticket/ticket.js';
+import type { Happening, TrailEvent } from '../../src/domain/ticket/trail.js';
 import type { ArchivedTicket } from '../../src/evidence/archive.js';
 
 /** The story of one killed store, as Medic treated it: for screens, reports and archives. */

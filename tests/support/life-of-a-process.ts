@@ -1,9 +1,9 @@
 import { collect } from '../../src/host/collect.js';
 import type { Host } from '../../src/host/host.js';
 import { createJournal } from '../../src/host/journal.js';
-import { lookAtProcesses } from '../../subjects/processes/look.js';
-import type { ProcessManager } from '../../subjects/processes/manager.js';
-import { type ProcessStatus, statusWords } from '../../subjects/processes/status.js';
+import { lookAtProcesses } from '../../subjects/shared/processes/look.js';
+import type { ProcessManager } from '../../subjects/shared/processes/manager.js';
+import { type ProcessStatus, statusWords } from '../../subjects/shared/processes/status.js';
 
 export interface Life {
   readonly manager: ProcessManager;

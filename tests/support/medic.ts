@@ -3,19 +3,19 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll } from '@jest/globals';
 import { execa } from 'execa';
+import { fetchHistoryText } from '../../app/client/history.js';
+import { createTicketBook, type TicketBook } from '../../app/client/ticket-book.js';
+import { type BringUpOptions, bringUp, type Running } from '../../app/instance/bring-up.js';
+import type { ChildEvent } from '../../app/instance/process/supervisor.js';
 import { openChaosJournal } from '../../chaos/journal.js';
 import type { Injection, TargetWish } from '../../chaos/protocol.js';
 import { healInjection, injectFault } from '../../chaos/run.js';
-import type { DeskState } from '../../src/domain/desk.js';
+import type { DeskState } from '../../src/domain/dispatch/desk.js';
 import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
-import { isClosed, type Phase } from '../../src/domain/phases.js';
-import type { TrailEvent } from '../../src/domain/trail.js';
+import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
+import type { TrailEvent } from '../../src/domain/ticket/trail.js';
 import { createArchive } from '../../src/evidence/archive.js';
-import { type BringUpOptions, bringUp, type Running } from '../../src/runtime/bring-up.js';
-import { fetchHistoryText } from '../../src/runtime/history.js';
-import { compiledFile, packageRoot } from '../../src/runtime/package-root.js';
-import type { ChildEvent } from '../../src/runtime/process/supervisor.js';
-import { createTicketBook, type TicketBook } from '../../src/runtime/ticket-book.js';
+import { compiledFile, packageRoot } from '../../src/util/package-root.js';
 import { deskId, QUERIES, type TicketResult } from '../../workflows/contract.js';
 import { scrubHistory } from './scrub-history.js';
 import { until } from './until.js';
@@ -126,7 +126,7 @@ export function withMedic(options: TestMedicOptions = {}): TestMedic {
     inject,
     heal: async (injection) => void (await healInjection({ injection, journal: chaosJournal() })),
     cli: (...args) =>
-      execa(process.execPath, [compiledFile('src/cli/main.ts'), ...args, '--home', home], {
+      execa(process.execPath, [compiledFile('app/cli/main.ts'), ...args, '--home', home], {
         reject: false,
         stdin: 'ignore',
       }),

@@ -1,13 +1,13 @@
 import { rmSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
+import { type Operator, SILENT } from '../../app/eval/operator.js';
+import type { Claim } from '../../app/eval/scoring/verdict.js';
 import { findFault } from '../../chaos/faults.js';
 import { openChaosJournal } from '../../chaos/journal.js';
+import type { Lab } from '../../chaos/lab.js';
 import { lastLook } from '../../chaos/last-look.js';
 import type { Injection, RightEnd, Symptoms } from '../../chaos/protocol.js';
 import { healInjection } from '../../chaos/run.js';
-import { type Operator, SILENT } from '../../src/evaluation/operator.js';
-import type { Claim } from '../../src/scoring/verdict.js';
-import type { Lab } from '../../subjects/lab.js';
 
 /** What a scripted operator knows: the lab, and what was done to it, which no real one is told. */
 interface Scene {

@@ -1,10 +1,10 @@
-import type { TrailEvent } from '../../src/domain/trail.js';
-import { parseHistory } from '../../src/runtime/history.js';
-import { workflowBundlePath } from '../../src/runtime/replay.js';
-import type { Answers } from '../../src/runtime/whatif/asked.js';
-import { play } from '../../src/runtime/whatif/play.js';
-import { createSandboxes } from '../../src/runtime/whatif/sandbox.js';
-import { scriptOf } from '../../src/runtime/whatif/script.js';
+import { parseHistory } from '../../app/client/history.js';
+import { workflowBundlePath } from '../../app/replay/replay.js';
+import type { Answers } from '../../app/replay/whatif/asked.js';
+import { play } from '../../app/replay/whatif/play.js';
+import { createSandboxes } from '../../app/replay/whatif/sandbox.js';
+import { scriptOf } from '../../app/replay/whatif/script.js';
+import type { TrailEvent } from '../../src/domain/ticket/trail.js';
 
 const AS_RECORDED: Answers = {
   before: ({ recorded, name }) => {

@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { claimPort } from '../../app/instance/process/ports.js';
 import { cacheOf, downloadFromConda } from '../../lab/conda.js';
 import { openBucket } from '../../src/evidence/s3.js';
-import { claimPort } from '../../src/runtime/process/ports.js';
 import { until } from './until.js';
 
 const VERSION = '4.18';

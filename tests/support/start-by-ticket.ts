@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { expect } from '@jest/globals';
+import { openHosts } from '../../app/config/hosts.js';
 import type { LabTopology } from '../../lab/labd/topology.js';
 import { createJournal } from '../../src/host/journal.js';
-import { openHosts } from '../../src/runtime/hosts.js';
-import type { HostSettings } from '../../subjects/settings.js';
+import type { HostSettings } from '../../src/subject/settings.js';
 import { openCluster } from '../../subjects/tikv/open/cluster.js';
 import { until } from './until.js';
 

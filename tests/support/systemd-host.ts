@@ -1,8 +1,8 @@
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LabTopology } from '../../lab/labd/topology.js';
-import { packageRoot } from '../../src/runtime/package-root.js';
-import type { HostSettings } from '../../subjects/settings.js';
+import type { HostSettings } from '../../src/subject/settings.js';
+import { packageRoot } from '../../src/util/package-root.js';
 
 /** The host of a lab as one of medic.yaml, whose service manager is a stand-in. */
 export interface SystemdHost {

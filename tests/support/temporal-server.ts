@@ -2,11 +2,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll } from '@jest/globals';
-import { type Connected, connectClient } from '../../src/runtime/connection.js';
-import { devServerAddress, devServerChild, devServerReadiness } from '../../src/runtime/process/dev-server.js';
-import { claimPort } from '../../src/runtime/process/ports.js';
-import { createSupervisor } from '../../src/runtime/process/supervisor.js';
-import { temporalCli } from '../../src/runtime/temporal-cli/provide.js';
+import { type Connected, connectClient } from '../../app/client/connection.js';
+import { devServerAddress, devServerChild, devServerReadiness } from '../../app/instance/process/dev-server.js';
+import { claimPort } from '../../app/instance/process/ports.js';
+import { createSupervisor } from '../../app/instance/process/supervisor.js';
+import { temporalCli } from '../../app/instance/temporal-cli/provide.js';
 
 /** A Temporal server for the tests of one file, in memory, with Medic's flags and search attributes. Throws before `beforeAll` is through. */
 export interface TestServer {

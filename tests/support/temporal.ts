@@ -5,11 +5,11 @@ import { defineSearchAttributeKey, SearchAttributeType } from '@temporalio/commo
 import { TestWorkflowEnvironment } from '@temporalio/testing';
 import { DefaultLogger, type NativeConnection, Runtime, Worker } from '@temporalio/worker';
 import { BEAT_THROTTLE_MS } from '../../activities/heartbeats.js';
-import { cleanPayloads } from '../../src/runtime/clean-payloads.js';
-import { workflowBundlePath } from '../../src/runtime/replay.js';
-import { temporalCli } from '../../src/runtime/temporal-cli/provide.js';
-import { cleanFailures } from '../../src/runtime/worker/clean-failures.js';
-import { storySink } from '../../src/runtime/worker/story-sink.js';
+import { cleanPayloads } from '../../app/client/clean-payloads.js';
+import { temporalCli } from '../../app/instance/temporal-cli/provide.js';
+import { workflowBundlePath } from '../../app/replay/replay.js';
+import { cleanFailures } from '../../app/worker/clean-failures.js';
+import { storySink } from '../../app/worker/story-sink.js';
 import { SEARCH_ATTRIBUTES } from '../../workflows/contract.js';
 
 interface WorkerOptions {

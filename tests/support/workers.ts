@@ -2,8 +2,8 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, mkdirSync, openSync } from 'node:fs';
 import { join } from 'node:path';
-import { compiledFile } from '../../src/runtime/package-root.js';
-import { readInstance } from '../../src/runtime/process/instance.js';
+import { readInstance } from '../../app/instance/process/instance.js';
+import { compiledFile } from '../../src/util/package-root.js';
 
 export interface WorkersOptions {
   /** Each worker has a home of its own below. */
@@ -29,7 +29,7 @@ export function startTestWorker(name: string, { folder, config, store, env }: Wo
   mkdirSync(home, { recursive: true });
   const log = openSync(join(folder, `${name}.log`), 'a');
   const args = ['worker', '--home', home, '--store', store, '--config', config, '--reasoner', 'rules'];
-  const parent = spawn(process.execPath, [compiledFile('src/cli/main.ts'), ...args], {
+  const parent = spawn(process.execPath, [compiledFile('app/cli/main.ts'), ...args], {
     stdio: ['ignore', log, log],
     env: { ...process.env, NODE_OPTIONS: '', ...env },
   });

@@ -1,13 +1,13 @@
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { InMemoryTransport } from '@modelcontextprotocol/sdk/inMemory.js';
-import { runCommandLine } from '../../src/cli/command-line.js';
-import { createMcpServer } from '../../src/cli/mcp/server.js';
+import { runCommandLine } from '../../app/cli/command-line.js';
+import { createMcpServer } from '../../app/cli/mcp/server.js';
+import { openInstance } from '../../app/instance/process/instance.js';
 import { createIdentity } from '../../src/config/identity.js';
-import { openInstance } from '../../src/runtime/process/instance.js';
-import { paper } from '../src/cli/paper.js';
+import { paper } from '../app/cli/paper.js';
+import { temporaryFolder } from '../app/instance/process/temporary.js';
 import { authorityOf } from '../src/policy/people.js';
-import { temporaryFolder } from '../src/runtime/process/temporary.js';
 import { type Told, withAssistant } from '../support/assistant.js';
 import { withTemporal } from '../support/temporal.js';
 import { type House, openHouse } from './house.js';

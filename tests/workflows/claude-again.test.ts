@@ -4,19 +4,19 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Room } from '../../activities/room.js';
 import { createThink } from '../../activities/think.js';
+import { readLedger } from '../../app/budget/budget-client.js';
+import { createInstanceBudget } from '../../app/budget/instance-budget.js';
+import { fetchHistoryText } from '../../app/client/history.js';
+import { contentFiles } from '../../app/config/content.js';
+import { withShipped } from '../../app/config/playbooks.js';
+import { openInstance } from '../../app/instance/process/instance.js';
+import { createLiveClaude } from '../../app/worker/claude.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
 import { createRulesReasoner } from '../../src/reasoner/rules.js';
-import { readLedger } from '../../src/runtime/budget-client.js';
-import { contentFiles } from '../../src/runtime/content.js';
-import { fetchHistoryText } from '../../src/runtime/history.js';
-import { createInstanceBudget } from '../../src/runtime/instance-budget.js';
-import { withShipped } from '../../src/runtime/playbooks.js';
-import { openInstance } from '../../src/runtime/process/instance.js';
-import { createLiveClaude } from '../../src/runtime/worker/claude.js';
 import { TIKV } from '../../subjects/tikv/subject.js';
 import { BUDGET_ID, MESSAGES } from '../../workflows/contract.js';
-import { verbs } from '../src/cli/verbs.js';
-import { temporaryFolder } from '../src/runtime/process/temporary.js';
+import { verbs } from '../app/cli/verbs.js';
+import { temporaryFolder } from '../app/instance/process/temporary.js';
 import {
   type AskedOfModel,
   calls,

@@ -1,6 +1,6 @@
 import type { WorkflowHandle } from '@temporalio/client';
-import type { DeskState } from '../../src/domain/desk.js';
-import type { Report, Violation } from '../../src/domain/violation.js';
+import type { DeskState } from '../../src/domain/dispatch/desk.js';
+import type { Report, Violation } from '../../src/domain/monitor/violation.js';
 import { deskId, MESSAGES, QUERIES } from '../../workflows/contract.js';
 import type { TestTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';

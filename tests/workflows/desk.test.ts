@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { WorkflowNotFoundError } from '@temporalio/client';
-import type { LeaseAnswer, LeaseRequest } from '../../src/domain/desk.js';
+import { createDeskClient } from '../../app/client/desk-client.js';
+import type { LeaseAnswer, LeaseRequest } from '../../src/domain/dispatch/desk.js';
 import { ticketId, ticketWorkflowId } from '../../src/domain/ids.js';
-import type { Violation } from '../../src/domain/violation.js';
-import { createDeskClient } from '../../src/runtime/desk-client.js';
+import type { Violation } from '../../src/domain/monitor/violation.js';
 import { deskId, MESSAGES, QUERIES, type TicketStatus } from '../../workflows/contract.js';
 import { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';

@@ -6,7 +6,7 @@ import { createAuthorise } from '../../activities/authorise.js';
 import { createJudge } from '../../activities/judge.js';
 import type { Room } from '../../activities/room.js';
 import type { RulingDeps } from '../../activities/ruling.js';
-import type { Inverse } from '../../src/domain/proposal.js';
+import type { Inverse } from '../../src/domain/approval/proposal.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
 import { openFolder } from '../../src/evidence/folder.js';
 import { createHttpJournal } from '../../src/host/http-journal.js';

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
-import { type DeskState, maintenanceOf, openTickets } from '../../src/domain/desk.js';
-import type { MaintenanceRequest, MaintenanceWindow } from '../../src/domain/maintenance.js';
+import { type DeskState, maintenanceOf, openTickets } from '../../src/domain/dispatch/desk.js';
+import type { MaintenanceRequest, MaintenanceWindow } from '../../src/domain/dispatch/maintenance.js';
 import { MESSAGES } from '../../workflows/contract.js';
 import { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';

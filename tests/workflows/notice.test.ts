@@ -1,10 +1,10 @@
 import type { ServerResponse } from 'node:http';
 import { describe, expect, it } from '@jest/globals';
 import { createDeliver } from '../../activities/deliver.js';
-import type { NotifyTarget } from '../../src/config/medic.js';
+import { createOutbox } from '../../app/client/outbox.js';
+import type { NotifyTarget } from '../../src/config/notify.js';
 import { instant, ticketId } from '../../src/domain/ids.js';
-import { NOTIFICATION_KINDS, type Notification } from '../../src/domain/notification.js';
-import { createOutbox } from '../../src/runtime/outbox.js';
+import { NOTIFICATION_KINDS, type Notification } from '../../src/domain/ticket/notification.js';
 import { noticeId } from '../../workflows/contract.js';
 import { type Receiver, receiver } from '../support/receiver.js';
 import { withTemporal } from '../support/temporal.js';

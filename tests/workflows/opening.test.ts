@@ -1,8 +1,8 @@
 import { expect, it } from '@jest/globals';
 import { createAuthorise } from '../../activities/authorise.js';
-import type { Said } from '../../src/domain/approval.js';
-import { freezeName, maintenanceOf } from '../../src/domain/desk.js';
-import { windowName } from '../../src/domain/maintenance.js';
+import type { Said } from '../../src/domain/approval/approval.js';
+import { freezeName, maintenanceOf } from '../../src/domain/dispatch/desk.js';
+import { windowName } from '../../src/domain/dispatch/maintenance.js';
 import { type Authority, NOBODY } from '../../src/policy/authority.js';
 import { signed } from '../../src/policy/signature.js';
 import { MESSAGES } from '../../workflows/contract.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { TrailEvent } from '../../src/domain/trail.js';
+import type { TrailEvent } from '../../src/domain/ticket/trail.js';
 import type { TicketNotice } from '../../workflows/activity-contract.js';
 import { type Decision, MESSAGES, type TicketInput } from '../../workflows/contract.js';
 import { withTemporal } from '../support/temporal.js';

@@ -1,16 +1,16 @@
 import { describe, expect, it } from '@jest/globals';
-import { recordOf } from '../../src/cli/record.js';
+import { recordOf } from '../../app/cli/record.js';
+import { fetchHistoryText } from '../../app/client/history.js';
+import { openRunOf } from '../../app/client/open-run.js';
+import { resetTicket } from '../../app/client/reset.js';
+import { createTicketBook } from '../../app/client/ticket-book.js';
+import { workflowBundlePath } from '../../app/replay/replay.js';
+import { readRecording } from '../../app/replay/whatif/recording.js';
+import { createSandboxes } from '../../app/replay/whatif/sandbox.js';
+import { whatIf } from '../../app/replay/whatif/what-if.js';
 import { ticketWorkflowId } from '../../src/domain/ids.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { createOverlayStore } from '../../src/evidence/overlay-store.js';
-import { fetchHistoryText } from '../../src/runtime/history.js';
-import { openRunOf } from '../../src/runtime/open-run.js';
-import { workflowBundlePath } from '../../src/runtime/replay.js';
-import { resetTicket } from '../../src/runtime/reset.js';
-import { createTicketBook } from '../../src/runtime/ticket-book.js';
-import { readRecording } from '../../src/runtime/whatif/recording.js';
-import { createSandboxes } from '../../src/runtime/whatif/sandbox.js';
-import { whatIf } from '../../src/runtime/whatif/what-if.js';
 import {
   type Decision,
   type DeskInput,

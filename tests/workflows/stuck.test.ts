@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { stuckWorkflows } from '../../src/runtime/stuck-workflows.js';
+import { stuckWorkflows } from '../../app/client/stuck-workflows.js';
 import { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
 

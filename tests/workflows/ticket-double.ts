@@ -1,12 +1,12 @@
 import { Context } from '@temporalio/activity';
-import type { Evidence } from '../../src/domain/evidence.js';
-import type { HypothesisStatus, HypothesisUpdate } from '../../src/domain/hypothesis.js';
+import type { RulingKind } from '../../src/domain/approval/proposal.js';
+import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
+import type { HypothesisStatus, HypothesisUpdate } from '../../src/domain/diagnosis/hypothesis.js';
+import { NOTHING_KNOWN } from '../../src/domain/diagnosis/memory.js';
+import type { NextStep, Thought } from '../../src/domain/diagnosis/next-step.js';
 import { type EvidenceId, evidenceId, ticketId } from '../../src/domain/ids.js';
-import { NOTHING_KNOWN } from '../../src/domain/memory.js';
-import type { NextStep, Thought } from '../../src/domain/next-step.js';
-import type { ProofSample } from '../../src/domain/proof.js';
-import type { RulingKind } from '../../src/domain/proposal.js';
-import type { Violation } from '../../src/domain/violation.js';
+import type { Violation } from '../../src/domain/monitor/violation.js';
+import type { ProofSample } from '../../src/domain/ticket/proof.js';
 import type {
   ActActivities,
   ActOutcome,

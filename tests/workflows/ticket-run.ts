@@ -1,6 +1,6 @@
 import type { WorkflowHandle } from '@temporalio/client';
 import { ticketWorkflowId } from '../../src/domain/ids.js';
-import type { TrailEvent } from '../../src/domain/trail.js';
+import type { TrailEvent } from '../../src/domain/ticket/trail.js';
 import { MESSAGES, QUERIES, type TicketInput, type TicketResult, type TicketStatus } from '../../workflows/contract.js';
 import type { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';

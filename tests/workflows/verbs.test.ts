@@ -1,13 +1,13 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
-import { runCommandLine } from '../../src/cli/command-line.js';
-import { decideVerb } from '../../src/cli/decide.js';
+import { runCommandLine } from '../../app/cli/command-line.js';
+import { decideVerb } from '../../app/cli/decide.js';
+import { openInstance } from '../../app/instance/process/instance.js';
 import { subjectOf, ticketWorkflowId } from '../../src/domain/ids.js';
-import { openInstance } from '../../src/runtime/process/instance.js';
 import { deskId, MESSAGES } from '../../workflows/contract.js';
-import { paper } from '../src/cli/paper.js';
-import { temporaryFolder } from '../src/runtime/process/temporary.js';
+import { paper } from '../app/cli/paper.js';
+import { temporaryFolder } from '../app/instance/process/temporary.js';
 import { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
 import { type AllActivities, activityDoubles, noCounts, ticketInput, violation } from './ticket-double.js';

@@ -1,5 +1,5 @@
 import { patched } from '@temporalio/workflow';
-import { approvedAs, type Step } from '../../src/domain/proposal.js';
+import { approvedAs, type Step } from '../../src/domain/approval/proposal.js';
 import type { TicketRun } from './run.js';
 
 /**

@@ -1,11 +1,11 @@
 import { ActivityFailure, CancellationScope, isCancellation, patched, sleep } from '@temporalio/workflow';
-import type { Lease } from '../../src/domain/desk.js';
+import type { Step } from '../../src/domain/approval/proposal.js';
+import { describeCall } from '../../src/domain/diagnosis/query.js';
+import type { Lease } from '../../src/domain/dispatch/desk.js';
 import type { Instant } from '../../src/domain/ids.js';
-import type { Step } from '../../src/domain/proposal.js';
-import { describeCall } from '../../src/domain/query.js';
 import { inCode, inMarkdown } from '../../src/domain/text/markdown.js';
-import type { Permit } from '../../src/domain/ticket.js';
-import type { Happening } from '../../src/domain/trail.js';
+import type { Permit } from '../../src/domain/ticket/ticket.js';
+import type { Happening } from '../../src/domain/ticket/trail.js';
 import type { ActOutcome, Settled, StepRef } from '../activity-contract.js';
 import { acting, looking } from '../activity-options.js';
 import type { TicketRun } from './run.js';

@@ -1,9 +1,9 @@
 import { uuid4 } from '@temporalio/workflow';
-import { type Amended, ownWords } from '../../src/domain/amendment.js';
-import type { PastProposal } from '../../src/domain/digest.js';
+import { type Amended, ownWords } from '../../src/domain/approval/amendment.js';
+import type { PastProposal } from '../../src/domain/diagnosis/digest.js';
+import { noteNews } from '../../src/domain/diagnosis/progress.js';
 import { proposalId } from '../../src/domain/ids.js';
-import { noteNews } from '../../src/domain/progress.js';
-import type { Pending } from '../../src/domain/ticket.js';
+import type { Pending } from '../../src/domain/ticket/ticket.js';
 import type { Judgement } from '../activity-contract.js';
 import type { Amending, Inbox } from './messages.js';
 import type { TicketRun } from './run.js';

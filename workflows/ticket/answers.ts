@@ -1,6 +1,6 @@
 import { ApplicationFailure, condition, patched } from '@temporalio/workflow';
 import type { ErrorCode } from '../../src/domain/errors.js';
-import type { Happening } from '../../src/domain/trail.js';
+import type { Happening } from '../../src/domain/ticket/trail.js';
 import type { Decision } from '../contract.js';
 import type { TicketRun } from './run.js';
 

@@ -1,10 +1,10 @@
 import { patched } from '@temporalio/workflow';
-import { tellNeed } from '../../src/domain/approval.js';
+import { tellNeed } from '../../src/domain/approval/approval.js';
 import { between, instant } from '../../src/domain/ids.js';
-import { inColumns, overview } from '../../src/domain/overview.js';
-import { hasNewSymptoms } from '../../src/domain/reopening.js';
+import { inColumns, overview } from '../../src/domain/render/overview.js';
 import { inMarkdown } from '../../src/domain/text/markdown.js';
-import type { Pending } from '../../src/domain/ticket.js';
+import { hasNewSymptoms } from '../../src/domain/ticket/reopening.js';
+import type { Pending } from '../../src/domain/ticket/ticket.js';
 import { deskwork } from '../activity-options.js';
 import { amendPending } from './amend.js';
 import type { Inbox } from './messages.js';

@@ -1,5 +1,5 @@
 import { ActivityFailure, CancellationScope, patched } from '@temporalio/workflow';
-import { writeReport } from '../../src/domain/report.js';
+import { writeReport } from '../../src/domain/render/report.js';
 import { deskwork } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 

@@ -1,8 +1,8 @@
-import { weighConclusion } from '../../src/domain/conclusion.js';
-import type { OtherTicket } from '../../src/domain/digest.js';
-import type { NextStep } from '../../src/domain/next-step.js';
-import { noteConclusion } from '../../src/domain/progress.js';
-import { targetOf } from '../../src/domain/ticket.js';
+import { weighConclusion } from '../../src/domain/diagnosis/conclusion.js';
+import type { OtherTicket } from '../../src/domain/diagnosis/digest.js';
+import type { NextStep } from '../../src/domain/diagnosis/next-step.js';
+import { noteConclusion } from '../../src/domain/diagnosis/progress.js';
+import { targetOf } from '../../src/domain/ticket/ticket.js';
 import type { PictureSeen } from '../activity-contract.js';
 import type { TicketRun } from './run.js';
 

@@ -1,7 +1,7 @@
-import { overview } from '../../src/domain/overview.js';
-import { sectionsInMarkdown } from '../../src/domain/report.js';
+import { overview } from '../../src/domain/render/overview.js';
+import { sectionsInMarkdown } from '../../src/domain/render/report.js';
 import { inMarkdown } from '../../src/domain/text/markdown.js';
-import type { Pending, Ticket } from '../../src/domain/ticket.js';
+import type { Pending, Ticket } from '../../src/domain/ticket/ticket.js';
 
 /** Markdown for the Temporal UI: the ticket on one screen, and what an update from there has to name. */
 export function currentDetails(ticket: Ticket, awaiting: string): string {

@@ -1,8 +1,8 @@
-import type { Digest } from '../../src/domain/digest.js';
-import type { Evidence } from '../../src/domain/evidence.js';
-import { limitsLeft } from '../../src/domain/limits.js';
-import type { NextStep } from '../../src/domain/next-step.js';
+import type { Digest } from '../../src/domain/diagnosis/digest.js';
+import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
+import type { NextStep } from '../../src/domain/diagnosis/next-step.js';
 import { inMarkdown } from '../../src/domain/text/markdown.js';
+import { limitsLeft } from '../../src/domain/ticket/limits.js';
 import type { Examined } from '../activity-contract.js';
 import { deskwork, examining, orFailure, thinking } from '../activity-options.js';
 import { escalate } from './escalate.js';

@@ -1,4 +1,4 @@
-import { writeBrief } from '../../src/domain/report.js';
+import { writeBrief } from '../../src/domain/render/report.js';
 import { inMarkdown } from '../../src/domain/text/markdown.js';
 import { deskwork } from '../activity-options.js';
 import type { TicketRun } from './run.js';

@@ -1,5 +1,5 @@
-import { everyViolation, targetOf } from '../../src/domain/ticket.js';
-import { remainderOf } from '../../src/domain/undo.js';
+import { everyViolation, targetOf } from '../../src/domain/ticket/ticket.js';
+import { remainderOf } from '../../src/domain/ticket/undo.js';
 import { deskwork } from '../activity-options.js';
 import { deskId, MESSAGES, type TicketClosed, type TicketResult } from '../contract.js';
 import { signalWorkflow } from '../signal-workflow.js';

@@ -1,10 +1,10 @@
 import { condition } from '@temporalio/workflow';
-import type { Evidence } from '../../src/domain/evidence.js';
-import { limitsLeft } from '../../src/domain/limits.js';
-import { MAX_CALLS_PER_LOOK } from '../../src/domain/next-step.js';
-import { noteLook } from '../../src/domain/progress.js';
-import { type Call, callBytes, describeCall } from '../../src/domain/query.js';
+import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
+import { MAX_CALLS_PER_LOOK } from '../../src/domain/diagnosis/next-step.js';
+import { noteLook } from '../../src/domain/diagnosis/progress.js';
+import { type Call, callBytes, describeCall } from '../../src/domain/diagnosis/query.js';
 import { inCode } from '../../src/domain/text/markdown.js';
+import { limitsLeft } from '../../src/domain/ticket/limits.js';
 import { looking, orFailure } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 

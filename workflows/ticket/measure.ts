@@ -1,7 +1,7 @@
 import { condition } from '@temporalio/workflow';
-import type { Evidence } from '../../src/domain/evidence.js';
+import type { Yardstick } from '../../src/domain/agents/objective.js';
+import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import { between } from '../../src/domain/ids.js';
-import type { Yardstick } from '../../src/domain/objective.js';
 import { inMarkdown } from '../../src/domain/text/markdown.js';
 import type { MeasuredEvidence } from '../activity-contract.js';
 import { measuring, orFailure } from '../activity-options.js';

@@ -1,11 +1,11 @@
 import { condition, defineQuery, defineSignal, defineUpdate, patched, setHandler } from '@temporalio/workflow';
-import { type Amended, type Amendment, faultOfAmendment } from '../../src/domain/amendment.js';
-import type { Hypothesis } from '../../src/domain/hypothesis.js';
-import { noteNews } from '../../src/domain/progress.js';
-import { triageSymptoms } from '../../src/domain/reopening.js';
-import type { Ticket } from '../../src/domain/ticket.js';
-import type { TrailEvent } from '../../src/domain/trail.js';
-import { mergeViolations } from '../../src/domain/violation.js';
+import { type Amended, type Amendment, faultOfAmendment } from '../../src/domain/approval/amendment.js';
+import type { Hypothesis } from '../../src/domain/diagnosis/hypothesis.js';
+import { noteNews } from '../../src/domain/diagnosis/progress.js';
+import { mergeViolations } from '../../src/domain/monitor/violation.js';
+import { triageSymptoms } from '../../src/domain/ticket/reopening.js';
+import type { Ticket } from '../../src/domain/ticket/ticket.js';
+import type { TrailEvent } from '../../src/domain/ticket/trail.js';
 import {
   type Decision,
   type Ending,

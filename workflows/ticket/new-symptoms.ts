@@ -1,9 +1,9 @@
 import { upsertSearchAttributes } from '@temporalio/workflow';
-import type { Limits } from '../../src/domain/limits.js';
-import type { NoticeKind } from '../../src/domain/notification.js';
-import { discardDiagnosis, getNewSymptoms, hasNewSymptoms } from '../../src/domain/reopening.js';
-import { refreshBrief } from '../../src/domain/report.js';
-import type { Ticket } from '../../src/domain/ticket.js';
+import { refreshBrief } from '../../src/domain/render/report.js';
+import type { Limits } from '../../src/domain/ticket/limits.js';
+import type { NoticeKind } from '../../src/domain/ticket/notification.js';
+import { discardDiagnosis, getNewSymptoms, hasNewSymptoms } from '../../src/domain/ticket/reopening.js';
+import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import { deskwork } from '../activity-options.js';
 import { ATTRIBUTES } from '../ticket-start.js';
 import { dropProposal } from './pending.js';

@@ -1,7 +1,7 @@
-import type { PastProposal } from '../../src/domain/digest.js';
-import { noteFailedProposal, noteNews } from '../../src/domain/progress.js';
-import { afterRan } from '../../src/domain/rest-of-plan.js';
-import type { Pending } from '../../src/domain/ticket.js';
+import type { PastProposal } from '../../src/domain/diagnosis/digest.js';
+import { noteFailedProposal, noteNews } from '../../src/domain/diagnosis/progress.js';
+import { afterRan } from '../../src/domain/ticket/rest-of-plan.js';
+import type { Pending } from '../../src/domain/ticket/ticket.js';
 import type { TicketRun } from './run.js';
 
 /** Writes what became of the pending proposal into the list of past ones. */

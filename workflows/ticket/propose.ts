@@ -1,10 +1,10 @@
 import { patched, uuid4 } from '@temporalio/workflow';
-import { causeName } from '../../src/domain/cause.js';
-import type { PastProposal } from '../../src/domain/digest.js';
+import { whatIsMissing } from '../../src/domain/approval/judgement.js';
+import type { Proposal, ProposalDraft } from '../../src/domain/approval/proposal.js';
+import { causeName } from '../../src/domain/diagnosis/cause.js';
+import type { PastProposal } from '../../src/domain/diagnosis/digest.js';
+import { noteFailedProposal } from '../../src/domain/diagnosis/progress.js';
 import { hypothesisId, proposalId } from '../../src/domain/ids.js';
-import { whatIsMissing } from '../../src/domain/judgement.js';
-import { noteFailedProposal } from '../../src/domain/progress.js';
-import type { Proposal, ProposalDraft } from '../../src/domain/proposal.js';
 import { inMarkdown } from '../../src/domain/text/markdown.js';
 import { judgingOf, orFailure } from '../activity-options.js';
 import { upstreamOf } from './judge.js';

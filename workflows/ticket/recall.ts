@@ -1,5 +1,5 @@
 import { patched } from '@temporalio/workflow';
-import { type Drafted, knowsNothing, NOTHING_KNOWN } from '../../src/domain/memory.js';
+import { type Drafted, knowsNothing, NOTHING_KNOWN } from '../../src/domain/diagnosis/memory.js';
 import { orFailure, remembering } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 

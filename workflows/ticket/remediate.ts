@@ -1,7 +1,7 @@
 import { CancellationScope, patched, uuid4 } from '@temporalio/workflow';
 import { proposalId } from '../../src/domain/ids.js';
-import { afterRan, restOf } from '../../src/domain/rest-of-plan.js';
-import { noteApplied } from '../../src/domain/undo.js';
+import { afterRan, restOf } from '../../src/domain/ticket/rest-of-plan.js';
+import { noteApplied } from '../../src/domain/ticket/undo.js';
 import type { StepRef } from '../activity-contract.js';
 import { deskwork } from '../activity-options.js';
 import { checkActLimit } from './act-limit.js';

@@ -1,8 +1,8 @@
-import type { AgentReport, Remedy } from '../../src/domain/agent-report.js';
-import { updateBoard } from '../../src/domain/board.js';
-import type { Cause } from '../../src/domain/cause.js';
+import type { AgentReport, Remedy } from '../../src/domain/agents/agent-report.js';
+import { updateBoard } from '../../src/domain/diagnosis/board.js';
+import type { Cause } from '../../src/domain/diagnosis/cause.js';
+import { describeCall } from '../../src/domain/diagnosis/query.js';
 import type { EvidenceId } from '../../src/domain/ids.js';
-import { describeCall } from '../../src/domain/query.js';
 import type { Examined, PlaybookFound } from '../activity-contract.js';
 import { choosing } from '../activity-options.js';
 import { dropProposal } from './pending.js';

@@ -1,6 +1,6 @@
 import { condition } from '@temporalio/workflow';
-import { mayReturn } from '../../src/domain/board.js';
-import { hasNewSymptoms } from '../../src/domain/reopening.js';
+import { mayReturn } from '../../src/domain/diagnosis/board.js';
+import { hasNewSymptoms } from '../../src/domain/ticket/reopening.js';
 import type { Inbox } from './messages.js';
 import type { TicketRun } from './run.js';
 import { waitForPerson } from './wait-for-person.js';

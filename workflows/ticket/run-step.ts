@@ -1,9 +1,9 @@
 import { condition } from '@temporalio/workflow';
-import type { Lease } from '../../src/domain/desk.js';
+import type { Step } from '../../src/domain/approval/proposal.js';
+import type { Lease } from '../../src/domain/dispatch/desk.js';
 import { between } from '../../src/domain/ids.js';
-import type { Step } from '../../src/domain/proposal.js';
 import { inMarkdown } from '../../src/domain/text/markdown.js';
-import type { Permit } from '../../src/domain/ticket.js';
+import type { Permit } from '../../src/domain/ticket/ticket.js';
 import type { StepRef } from '../activity-contract.js';
 import { deskwork } from '../activity-options.js';
 import { isNewAct } from './act-limit.js';

@@ -1,7 +1,7 @@
 import { workflowInfo } from '@temporalio/workflow';
-import { memoryLines } from '../../src/domain/memory.js';
-import { describeCurrentSymptom } from '../../src/domain/symptom-lines.js';
-import { waitsFor } from '../../src/domain/waits-for.js';
+import { memoryLines } from '../../src/domain/diagnosis/memory.js';
+import { describeCurrentSymptom } from '../../src/domain/render/symptom-lines.js';
+import { waitsFor } from '../../src/domain/render/waits-for.js';
 import type { TicketStatus } from '../contract.js';
 import { beliefOf } from '../ticket-row.js';
 import type { TicketRun } from './run.js';

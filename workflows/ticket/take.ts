@@ -1,9 +1,9 @@
 import { condition } from '@temporalio/workflow';
 import { between } from '../../src/domain/ids.js';
-import { hasNewSymptoms } from '../../src/domain/reopening.js';
-import { writeBrief } from '../../src/domain/report.js';
+import { writeBrief } from '../../src/domain/render/report.js';
 import { inMarkdown } from '../../src/domain/text/markdown.js';
-import type { Taken } from '../../src/domain/ticket.js';
+import { hasNewSymptoms } from '../../src/domain/ticket/reopening.js';
+import type { Taken } from '../../src/domain/ticket/ticket.js';
 import { deskwork } from '../activity-options.js';
 import type { Inbox } from './messages.js';
 import { isLong } from './next-run.js';

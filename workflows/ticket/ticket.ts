@@ -7,11 +7,11 @@ import {
   isCancellation,
   patched,
 } from '@temporalio/workflow';
-import { recurrenceWords } from '../../src/domain/memory.js';
-import type { OpenPhase } from '../../src/domain/phases.js';
-import { refreshBrief } from '../../src/domain/report.js';
-import { openTicket, resumeTicket } from '../../src/domain/ticket.js';
-import { waitsFor } from '../../src/domain/waits-for.js';
+import { recurrenceWords } from '../../src/domain/diagnosis/memory.js';
+import { refreshBrief } from '../../src/domain/render/report.js';
+import { waitsFor } from '../../src/domain/render/waits-for.js';
+import type { OpenPhase } from '../../src/domain/ticket/phases.js';
+import { openTicket, resumeTicket } from '../../src/domain/ticket/ticket.js';
 import { deskwork } from '../activity-options.js';
 import type { TicketInput, TicketResult } from '../contract.js';
 import { awaitAnswer } from './approve.js';

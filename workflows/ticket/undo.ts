@@ -1,7 +1,7 @@
 import { patched } from '@temporalio/workflow';
 import { inMarkdown } from '../../src/domain/text/markdown.js';
-import type { Applied } from '../../src/domain/ticket.js';
-import { inverseOf, markUndone, plansInEffect, remainderOf, whyUndoing } from '../../src/domain/undo.js';
+import type { Applied } from '../../src/domain/ticket/ticket.js';
+import { inverseOf, markUndone, plansInEffect, remainderOf, whyUndoing } from '../../src/domain/ticket/undo.js';
 import { looking, orFailure } from '../activity-options.js';
 import { escalate } from './escalate.js';
 import { release } from './remediate.js';

@@ -1,9 +1,9 @@
 import { condition, patched } from '@temporalio/workflow';
-import { confirmCause } from '../../src/domain/board.js';
-import { causeName } from '../../src/domain/cause.js';
-import { targetsOf } from '../../src/domain/concern.js';
+import { confirmCause } from '../../src/domain/diagnosis/board.js';
+import { causeName } from '../../src/domain/diagnosis/cause.js';
 import { between } from '../../src/domain/ids.js';
-import { judgeProof, newlyBroken, type ProofSample, type ProofState } from '../../src/domain/proof.js';
+import { targetsOf } from '../../src/domain/ticket/concern.js';
+import { judgeProof, newlyBroken, type ProofSample, type ProofState } from '../../src/domain/ticket/proof.js';
 import { looking } from '../activity-options.js';
 import { escalate } from './escalate.js';
 import { createSymptomNotifier } from './new-symptoms.js';

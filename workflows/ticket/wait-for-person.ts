@@ -1,7 +1,7 @@
 import { condition } from '@temporalio/workflow';
 import { between, type Instant } from '../../src/domain/ids.js';
-import type { NoticeKind } from '../../src/domain/notification.js';
-import { later, type Moment, momentsAhead } from '../../src/domain/waits.js';
+import type { NoticeKind } from '../../src/domain/ticket/notification.js';
+import { later, type Moment, momentsAhead } from '../../src/domain/ticket/waits.js';
 import { deskwork } from '../activity-options.js';
 import { isLong } from './next-run.js';
 import type { TicketRun } from './run.js';

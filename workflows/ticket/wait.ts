@@ -1,9 +1,9 @@
 import { condition } from '@temporalio/workflow';
-import { limitsLeft } from '../../src/domain/limits.js';
-import { MAX_WAIT_MS, type NextStep } from '../../src/domain/next-step.js';
-import { noteWait } from '../../src/domain/progress.js';
+import { MAX_WAIT_MS, type NextStep } from '../../src/domain/diagnosis/next-step.js';
+import { noteWait } from '../../src/domain/diagnosis/progress.js';
 import { inMarkdown } from '../../src/domain/text/markdown.js';
-import { later } from '../../src/domain/waits.js';
+import { limitsLeft } from '../../src/domain/ticket/limits.js';
+import { later } from '../../src/domain/ticket/waits.js';
 import type { Inbox } from './messages.js';
 import type { TicketRun } from './run.js';
 

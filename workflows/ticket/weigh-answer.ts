@@ -1,6 +1,6 @@
 import type { ErrorCode } from '../../src/domain/errors.js';
 import { inMarkdown } from '../../src/domain/text/markdown.js';
-import type { Pending } from '../../src/domain/ticket.js';
+import type { Pending } from '../../src/domain/ticket/ticket.js';
 import type { Authorisation } from '../activity-contract.js';
 import { authorising } from '../activity-options.js';
 import type { Decision } from '../contract.js';

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { createLocalHost } from '../../../src/host/local.js';
-import { LABCTL } from '../../../subjects/processes/labctl.js';
+import { LABCTL } from '../../../subjects/shared/processes/labctl.js';
 import { LIFE, lifeOf } from '../../../tests/support/life-of-a-process.js';
 import { listenerLabs } from '../../../tests/support/stand-in-nodes.js';
 import { until } from '../../../tests/support/until.js';

@@ -10,7 +10,7 @@ import { addressIn } from '../../../chaos/tikv/connects.js';
 import { snapshotOf } from '../../../chaos/tikv/snapshot.js';
 import { createLocalHost } from '../../../src/host/local.js';
 import { createSshHost } from '../../../src/host/ssh.js';
-import { lookAtHostStates } from '../../../subjects/obstacles/look.js';
+import { lookAtHostStates } from '../../../subjects/shared/host-diagnostics/look.js';
 import { listConnections } from '../../../subjects/tikv/observe/connections.js';
 import { ordinaryFirewalls } from '../../../tests/support/firewalls.js';
 import { until } from '../../../tests/support/until.js';

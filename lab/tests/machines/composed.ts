@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { packageRoot } from '../../../src/runtime/package-root.js';
+import { packageRoot } from '../../../src/util/package-root.js';
 import type { MachineFile, MachinePlan } from '../../machines/machine.js';
 
 /** A machine in the place of a container. */

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { stringify } from 'yaml';
-import type { Notification } from '../../../src/domain/notification.js';
-import { packageRoot } from '../../../src/runtime/package-root.js';
+import type { Notification } from '../../../src/domain/ticket/notification.js';
+import { packageRoot } from '../../../src/util/package-root.js';
 import { receiver } from '../../../tests/support/receiver.js';
 import { seaweedFs } from '../../../tests/support/seaweedfs.js';
 import { provideAccess, USER } from '../../machines/access.js';

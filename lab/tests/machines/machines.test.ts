@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
-import { compiledFile } from '../../../src/runtime/package-root.js';
+import { compiledFile } from '../../../src/util/package-root.js';
 import { until } from '../../../tests/support/until.js';
 import { DEFAULT_SHAPE } from '../../labd/topology.js';
 import { sshConfigOf } from '../../machines/access.js';

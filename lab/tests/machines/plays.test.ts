@@ -3,14 +3,14 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { ansibleSearch, hereWith } from '../../../app/config/playbooks.js';
 import { collect } from '../../../src/host/collect.js';
 import type { Host } from '../../../src/host/host.js';
 import { createJournal } from '../../../src/host/journal.js';
 import { type Ansible, provideAnsible } from '../../../src/playbooks/ansible/program.js';
 import { readProject } from '../../../src/playbooks/ansible/project.js';
 import { asTrial, makeReady } from '../../../src/playbooks/ansible/workshop.js';
-import { compiledFile } from '../../../src/runtime/package-root.js';
-import { ansibleSearch, hereWith } from '../../../src/runtime/playbooks.js';
+import { compiledFile } from '../../../src/util/package-root.js';
 import { until } from '../../../tests/support/until.js';
 import { sshConfigOf } from '../../machines/access.js';
 import { startMachines } from '../../machines/machines.js';
@@ -95,7 +95,7 @@ describeMachines('a play over ssh', () => {
     const key = { run: 'r1', proposal: 'p1', step: 1, try: 1 };
     const once = { key, command, limits: { timeoutMs: 150_000 } };
     const given = JSON.stringify({ ansible, dir: join(dir, 'journal'), once });
-    const modules = ['src/host/journal.ts', 'src/runtime/playbooks.ts'].map(compiledFile);
+    const modules = ['src/host/journal.ts', 'app/config/playbooks.ts'].map(compiledFile);
     const worker = spawn(process.execPath, ['--input-type=module', '-e', WORKER, '--', ...modules, given], {
       env: { ...process.env, NODE_OPTIONS: '' },
       stdio: ['ignore', 'ignore', 'inherit'],

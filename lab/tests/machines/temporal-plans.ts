@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { packageRoot } from '../../../src/runtime/package-root.js';
-import { devServerArguments } from '../../../src/runtime/process/dev-server.js';
-import { temporalCli } from '../../../src/runtime/temporal-cli/provide.js';
+import { devServerArguments } from '../../../app/instance/process/dev-server.js';
+import { temporalCli } from '../../../app/instance/temporal-cli/provide.js';
+import { packageRoot } from '../../../src/util/package-root.js';
 import type { MachineFile } from '../../machines/machine.js';
 import { composed, type Plan, serviceText, unitFiles } from './composed.js';
 

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'lossless-json';
-import { packageRoot } from '../../../src/runtime/package-root.js';
+import { packageRoot } from '../../../src/util/package-root.js';
 
 export type Scenario =
   | 'admin'

@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, it } from '@jest/globals';
-import { type KnownMutant, MUTANTS } from '../../bench/raft/mutants.js';
-import type { Trial } from '../../bench/raft/reproduce.js';
-import { plan } from '../../bench/raft/schedule.js';
-import { type SimulationResult, simulate } from '../../bench/raft/simulation.js';
+import { type KnownMutant, MUTANTS } from '../../../bench/lab/raft/mutants.js';
+import type { Trial } from '../../../bench/lab/raft/reproduce.js';
+import { plan } from '../../../bench/lab/raft/schedule.js';
+import { type SimulationResult, simulate } from '../../../bench/lab/raft/simulation.js';
 
 /** More seeds, or one again step by step: `npm run raft`, see lab/docs/raft.md. */
 const SEEDS = 2000;

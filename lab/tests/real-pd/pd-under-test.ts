@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { compiledFile } from '../../../src/runtime/package-root.js';
+import { compiledFile } from '../../../src/util/package-root.js';
 import { freePorts } from '../store/store-processes.js';
 
 /** One PD as a process: the stand-in, or the program that `PD_SERVER` names. */

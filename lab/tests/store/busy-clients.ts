@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Operation } from '../../bench/linearizability/operation.js';
-import { recordedClient } from '../../bench/linearizability/recorded-client.js';
+import type { Operation } from '../../../bench/lab/linearizability/operation.js';
+import { recordedClient } from '../../../bench/lab/linearizability/recorded-client.js';
 import { createStoreClient } from '../../store/client.js';
 
 export interface BusyClientsOptions {

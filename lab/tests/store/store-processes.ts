@@ -4,7 +4,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ProfileName } from '../../../src/domain/profile.js';
-import { compiledFile } from '../../../src/runtime/package-root.js';
+import { compiledFile } from '../../../src/util/package-root.js';
 
 /** A store of a test cluster; the same addresses and data over all its lives. */
 export interface StoreNode {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { checkHistory } from '../../../bench/lab/linearizability/history.js';
 import { until } from '../../../tests/support/until.js';
-import { checkHistory } from '../../bench/linearizability/history.js';
 import { startLoad } from '../../clients/load.js';
 import { createRawClient } from '../../clients/raw-client.js';
 import { routesFrom } from '../../clients/routes.js';

@@ -1,5 +1,5 @@
-import { type Finding, few } from '../../domain/agent-report.js';
-import { counted } from '../../domain/story.js';
+import { type Finding, few } from '../../domain/agents/agent-report.js';
+import { counted } from '../../domain/render/story.js';
 import { between, type Commit, isSame } from './commits.js';
 import type { Course, Told } from './course.js';
 

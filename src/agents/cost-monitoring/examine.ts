@@ -1,5 +1,5 @@
-import type { AgentReport, Finding } from '../../domain/agent-report.js';
-import { counted } from '../../domain/story.js';
+import type { AgentReport, Finding } from '../../domain/agents/agent-report.js';
+import { counted } from '../../domain/render/story.js';
 import { jsonOf } from '../../domain/text/json.js';
 import type { Material } from '../material.js';
 import { readPrometheus } from '../series/prometheus.js';

@@ -1,6 +1,6 @@
 import semver from 'semver';
-import { type AgentReport, type Finding, few } from '../../domain/agent-report.js';
-import { counted } from '../../domain/story.js';
+import { type AgentReport, type Finding, few } from '../../domain/agents/agent-report.js';
+import { counted } from '../../domain/render/story.js';
 import { jsonWithin, type Material, whyNoJson } from '../material.js';
 import { type Advisory, SEVERITIES, type Severity } from './advisory.js';
 import { chainTo, type Lock, readLock, usersOf } from './lock.js';

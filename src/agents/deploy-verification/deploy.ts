@@ -1,7 +1,7 @@
 import { parse } from 'yaml';
 import * as z from 'zod';
-import type { Deployed } from '../../domain/deploy-rule.js';
-import type { Objective } from '../../domain/objective.js';
+import type { Deployed } from '../../domain/agents/deploy-rule.js';
+import type { Objective } from '../../domain/agents/objective.js';
 import { oneLine } from '../../domain/text/plain-text.js';
 import type { Material } from '../material.js';
 import { timeOf } from '../series/dates.js';

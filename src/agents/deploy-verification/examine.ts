@@ -1,6 +1,6 @@
-import type { AgentReport, Finding } from '../../domain/agent-report.js';
-import { BAD_DEPLOY } from '../../domain/cause.js';
-import type { Objective } from '../../domain/objective.js';
+import type { AgentReport, Finding } from '../../domain/agents/agent-report.js';
+import type { Objective } from '../../domain/agents/objective.js';
+import { BAD_DEPLOY } from '../../domain/diagnosis/cause.js';
 import { jsonOf } from '../../domain/text/json.js';
 import type { Material } from '../material.js';
 import { readPrometheus } from '../series/prometheus.js';

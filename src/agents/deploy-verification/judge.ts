@@ -1,4 +1,4 @@
-import type { Objective } from '../../domain/objective.js';
+import type { Objective } from '../../domain/agents/objective.js';
 import type { Series } from '../series/series.js';
 import type { Deploy } from './deploy.js';
 import { type Shift, shiftOf } from './shift.js';

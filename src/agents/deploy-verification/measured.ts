@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { Measured } from '../../domain/objective.js';
+import type { Measured } from '../../domain/agents/objective.js';
 import { jsonOf } from '../../domain/text/json.js';
 import type { Material } from '../material.js';
 import { readPrometheus } from '../series/prometheus.js';

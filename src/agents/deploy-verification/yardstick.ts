@@ -1,6 +1,6 @@
-import { type DeployRule, ruleFor } from '../../domain/deploy-rule.js';
+import { type DeployRule, ruleFor } from '../../domain/agents/deploy-rule.js';
+import type { Yardstick } from '../../domain/agents/objective.js';
 import { instant } from '../../domain/ids.js';
-import type { Yardstick } from '../../domain/objective.js';
 import { jsonOf } from '../../domain/text/json.js';
 import type { Material } from '../material.js';
 import { readDeploy, readObjectives, writtenIn } from './deploy.js';

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import * as z from 'zod';
-import type { Alert } from '../../domain/alert.js';
 import { canonical } from '../../domain/canonical.js';
-import type { Event } from '../../domain/event.js';
+import type { Alert } from '../../domain/dispatch/alert.js';
+import type { Event } from '../../domain/dispatch/event.js';
+import { isOwnAlert, OWN_ALERT_REASON } from '../../domain/dispatch/own-notification.js';
 import { instant } from '../../domain/ids.js';
-import { isOwnAlert, OWN_ALERT_REASON } from '../../domain/own-notification.js';
 import { type Known, withoutSecrets } from '../../domain/text/clean.js';
 import { jsonOf } from '../../domain/text/json.js';
 import { oneLine } from '../../domain/text/plain-text.js';

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import type { Alert } from '../../domain/alert.js';
+import type { Alert } from '../../domain/dispatch/alert.js';
+import { isOwnAlert, OWN_ALERT_REASON } from '../../domain/dispatch/own-notification.js';
 import { instant } from '../../domain/ids.js';
-import { isOwnAlert, OWN_ALERT_REASON } from '../../domain/own-notification.js';
 import { oneLine } from '../../domain/text/plain-text.js';
 import type { Seen } from './seen.js';
 

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import * as z from 'zod';
-import { isOwnAlert, OWN_ALERT_REASON } from '../../domain/own-notification.js';
+import { isOwnAlert, OWN_ALERT_REASON } from '../../domain/dispatch/own-notification.js';
 import { jsonOf } from '../../domain/text/json.js';
 import { formatOf } from '../formats.js';
 import type { Material } from '../material.js';

@@ -1,5 +1,5 @@
-import { type DeployRule, ruleFor } from '../../domain/deploy-rule.js';
-import type { Event } from '../../domain/event.js';
+import { type DeployRule, ruleFor } from '../../domain/agents/deploy-rule.js';
+import type { Event } from '../../domain/dispatch/event.js';
 
 /** What a message tells. */
 export type Seen =

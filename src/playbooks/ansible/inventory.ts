@@ -1,5 +1,5 @@
 import { stringify } from 'yaml';
-import type { HostSettings } from '../../../subjects/settings.js';
+import type { HostSettings } from '../../subject/settings.js';
 
 /** The hosts of medic.yaml as Ansible takes them, with the same ways to them. What has no way is left out. */
 export function inventoryOf(hosts: readonly HostSettings[]): string {

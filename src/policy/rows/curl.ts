@@ -1,4 +1,4 @@
-import type { HttpCall } from '../../domain/query.js';
+import type { HttpCall } from '../../domain/diagnosis/query.js';
 import { apiAt, type Inventory } from '../inventory.js';
 import {
   ANY_MUTATION,

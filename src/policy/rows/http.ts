@@ -1,4 +1,4 @@
-import type { HttpCall } from '../../domain/query.js';
+import type { HttpCall } from '../../domain/diagnosis/query.js';
 import { type CommandClass, type HttpRow, UNKNOWN_MUTATION } from '../row.js';
 
 /**

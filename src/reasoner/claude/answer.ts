@@ -1,6 +1,6 @@
 import type { ContentBlock, ContentBlockParam, Message } from '@anthropic-ai/sdk/resources/messages';
-import type { HypothesisUpdate } from '../../domain/hypothesis.js';
-import { MAX_CALLS_PER_LOOK, type NextStep } from '../../domain/next-step.js';
+import type { HypothesisUpdate } from '../../domain/diagnosis/hypothesis.js';
+import { MAX_CALLS_PER_LOOK, type NextStep } from '../../domain/diagnosis/next-step.js';
 import type { EvidenceRead, Toolbox } from './tools.js';
 
 /** What one answer of the model comes to. `updates` hold whatever else it asks for. */

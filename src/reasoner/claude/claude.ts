@@ -1,8 +1,8 @@
 import type Anthropic from '@anthropic-ai/sdk';
 import type { MessageParam } from '@anthropic-ai/sdk/resources/messages';
-import type { Digest } from '../../domain/digest.js';
-import type { Thought } from '../../domain/next-step.js';
-import type { BudgetPort, Settlement } from '../../domain/reservation.js';
+import type { BudgetPort, Settlement } from '../../domain/budget/reservation.js';
+import type { Digest } from '../../domain/diagnosis/digest.js';
+import type { Thought } from '../../domain/diagnosis/next-step.js';
 import type { EvidenceStore } from '../../evidence/store.js';
 import { StaleThinking } from '../model-failure.js';
 import type { Reasoner, ReasonerTools } from '../reasoner.js';

@@ -1,5 +1,5 @@
 import type { ContentBlockParam, MessageParam } from '@anthropic-ai/sdk/resources/messages';
-import type { Digest } from '../../domain/digest.js';
+import type { Digest } from '../../domain/diagnosis/digest.js';
 import { ModelFailure } from '../model-failure.js';
 import { DETAILS, type Detail, digestText } from './digest-text.js';
 import type { Transcript, TranscriptTurn } from './transcript.js';

@@ -1,9 +1,9 @@
-import { causeName } from '../../domain/cause.js';
-import type { Digest } from '../../domain/digest.js';
-import type { Evidence } from '../../domain/evidence.js';
-import type { Hypothesis } from '../../domain/hypothesis.js';
-import { hitWords, recurrenceWords, settingWords } from '../../domain/memory.js';
-import { callBytes, describeCall } from '../../domain/query.js';
+import { causeName } from '../../domain/diagnosis/cause.js';
+import type { Digest } from '../../domain/diagnosis/digest.js';
+import type { Evidence } from '../../domain/diagnosis/evidence.js';
+import type { Hypothesis } from '../../domain/diagnosis/hypothesis.js';
+import { hitWords, recurrenceWords, settingWords } from '../../domain/diagnosis/memory.js';
+import { callBytes, describeCall } from '../../domain/diagnosis/query.js';
 import { untrusted, untrustedLine } from './untrusted.js';
 
 /**

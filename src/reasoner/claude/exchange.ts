@@ -1,6 +1,6 @@
 import type { ContentBlockParam, Message, MessageParam } from '@anthropic-ai/sdk/resources/messages';
-import type { HypothesisUpdate } from '../../domain/hypothesis.js';
-import type { NextStep } from '../../domain/next-step.js';
+import type { HypothesisUpdate } from '../../domain/diagnosis/hypothesis.js';
+import type { NextStep } from '../../domain/diagnosis/next-step.js';
 import { ModelFailure } from '../model-failure.js';
 import type { ReasonerTools } from '../reasoner.js';
 import { type Reading, readAnswer } from './answer.js';

@@ -1,5 +1,5 @@
 import { APIConnectionError, APIConnectionTimeoutError, APIError, APIUserAbortError } from '@anthropic-ai/sdk';
-import type { Settlement } from '../../domain/reservation.js';
+import type { Settlement } from '../../domain/budget/reservation.js';
 import { ModelFailure, StaleThinking } from '../model-failure.js';
 
 /** What a failed call means for asking again, and for the money that was reserved for it. */

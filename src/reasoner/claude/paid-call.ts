@@ -1,10 +1,10 @@
 import type Anthropic from '@anthropic-ai/sdk';
 import { APIConnectionTimeoutError } from '@anthropic-ai/sdk';
 import type { Message, MessageCreateParamsNonStreaming } from '@anthropic-ai/sdk/resources/messages';
+import { MICROS_PER_USD } from '../../domain/budget/money.js';
+import type { BudgetPort, Reservation, Settlement } from '../../domain/budget/reservation.js';
+import type { ModelCall, TokenCounts } from '../../domain/diagnosis/next-step.js';
 import { MedicError } from '../../domain/errors.js';
-import { MICROS_PER_USD } from '../../domain/money.js';
-import type { ModelCall, TokenCounts } from '../../domain/next-step.js';
-import type { BudgetPort, Reservation, Settlement } from '../../domain/reservation.js';
 import { BudgetRefusal, ModelFailure } from '../model-failure.js';
 import { failureOf } from './failures.js';
 import { microsOf, type PriceTable, priceAt, worstCaseMicros } from './prices.js';

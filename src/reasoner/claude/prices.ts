@@ -1,4 +1,4 @@
-import type { TokenCounts } from '../../domain/next-step.js';
+import type { TokenCounts } from '../../domain/diagnosis/next-step.js';
 
 /** What a million tokens cost in US dollars. */
 export interface Rates {

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { TextBlockParam, Tool } from '@anthropic-ai/sdk/resources/messages';
-import type { Agent } from '../../domain/agent.js';
+import type { Agent } from '../../domain/agents/agent.js';
 import type { Catalogue } from './catalogue.js';
 import { createToolbox, type Toolbox } from './tools.js';
 

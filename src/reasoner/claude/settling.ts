@@ -1,4 +1,4 @@
-import type { BudgetPort, Settlement } from '../../domain/reservation.js';
+import type { BudgetPort, Settlement } from '../../domain/budget/reservation.js';
 
 /** So many lost settlements are kept; each one that is dropped counts at its worst case, which never breaks a ceiling. */
 const MAX_LOST = 200;

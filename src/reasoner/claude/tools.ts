@@ -1,12 +1,12 @@
 import { transformJSONSchema } from '@anthropic-ai/sdk/lib/transform-json-schema';
 import type { Tool } from '@anthropic-ai/sdk/resources/messages';
 import * as z from 'zod';
-import type { HypothesisUpdate } from '../../domain/hypothesis.js';
+import { MOST_PATCH_CHARACTERS } from '../../domain/approval/patch.js';
+import type { StepDraft } from '../../domain/approval/proposal.js';
+import type { HypothesisUpdate } from '../../domain/diagnosis/hypothesis.js';
+import { MAX_CALLS_PER_LOOK, MAX_WAIT_MS, type NextStep } from '../../domain/diagnosis/next-step.js';
+import { asSent, type Call } from '../../domain/diagnosis/query.js';
 import { type EvidenceId, parseTicketId, type TicketId } from '../../domain/ids.js';
-import { MAX_CALLS_PER_LOOK, MAX_WAIT_MS, type NextStep } from '../../domain/next-step.js';
-import { MOST_PATCH_CHARACTERS } from '../../domain/patch.js';
-import type { StepDraft } from '../../domain/proposal.js';
-import { asSent, type Call } from '../../domain/query.js';
 import { SOURCE_HOST } from '../../policy/readers/git.js';
 import { parseInAnyCase } from './any-case.js';
 import type { Catalogue } from './catalogue.js';

@@ -1,4 +1,4 @@
-import type { ModelCall, Usage } from '../../domain/next-step.js';
+import type { ModelCall, Usage } from '../../domain/diagnosis/next-step.js';
 
 /**
  * Over all calls of a turn. What came out of the cache was counted when it went in: each call sends the whole conversation again,

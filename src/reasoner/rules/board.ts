@@ -1,7 +1,7 @@
-import type { Assessment, Facts, Suspect } from '../../../subjects/protocol.js';
-import type { Digest } from '../../domain/digest.js';
-import type { HypothesisUpdate } from '../../domain/hypothesis.js';
+import type { Digest } from '../../domain/diagnosis/digest.js';
+import type { HypothesisUpdate } from '../../domain/diagnosis/hypothesis.js';
 import type { EvidenceId } from '../../domain/ids.js';
+import type { Assessment, Facts, Suspect } from '../../subject/protocol.js';
 
 /** A suspect with what the facts say about it. */
 export interface Judged<P> {

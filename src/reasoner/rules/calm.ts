@@ -1,8 +1,8 @@
-import type { Invariant } from '../../../subjects/protocol.js';
-import { mayReturn } from '../../domain/board.js';
-import type { Digest } from '../../domain/digest.js';
-import type { NextStep } from '../../domain/next-step.js';
-import { isWhole } from '../../domain/violation.js';
+import { mayReturn } from '../../domain/diagnosis/board.js';
+import type { Digest } from '../../domain/diagnosis/digest.js';
+import type { NextStep } from '../../domain/diagnosis/next-step.js';
+import { isWhole } from '../../domain/monitor/violation.js';
+import type { Invariant } from '../../subject/protocol.js';
 import type { Board } from './board.js';
 import { hasActed } from './has-acted.js';
 import { lookAgain } from './looks.js';

@@ -1,10 +1,10 @@
-import type { Cure, Ending, Playbook } from '../../../subjects/protocol.js';
-import { causeName } from '../../domain/cause.js';
-import type { Digest, PastProposal } from '../../domain/digest.js';
+import type { NamedAlternative } from '../../domain/approval/proposal.js';
+import { causeName } from '../../domain/diagnosis/cause.js';
+import type { Digest, PastProposal } from '../../domain/diagnosis/digest.js';
+import type { NextStep } from '../../domain/diagnosis/next-step.js';
+import { callBytes } from '../../domain/diagnosis/query.js';
 import { between, type EvidenceId, type Target } from '../../domain/ids.js';
-import type { NextStep } from '../../domain/next-step.js';
-import type { NamedAlternative } from '../../domain/proposal.js';
-import { callBytes } from '../../domain/query.js';
+import type { Cure, Ending, Playbook } from '../../subject/protocol.js';
 import type { Board, Judged } from './board.js';
 import { hasTurnsToSpare, lookAgain } from './looks.js';
 

@@ -1,5 +1,5 @@
-import type { Subject, Suspect } from '../../../subjects/protocol.js';
-import type { Violation } from '../../domain/violation.js';
+import type { Violation } from '../../domain/monitor/violation.js';
+import type { Subject, Suspect } from '../../subject/protocol.js';
 import type { Board } from './board.js';
 import { TELLS_APART } from './decide.js';
 import { looksOf } from './looks.js';

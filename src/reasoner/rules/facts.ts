@@ -1,8 +1,8 @@
-import type { Answer, Facts } from '../../../subjects/protocol.js';
-import type { Digest } from '../../domain/digest.js';
-import type { Evidence } from '../../domain/evidence.js';
+import type { Digest } from '../../domain/diagnosis/digest.js';
+import type { Evidence } from '../../domain/diagnosis/evidence.js';
+import { type Call, callBytes } from '../../domain/diagnosis/query.js';
 import { between } from '../../domain/ids.js';
-import { type Call, callBytes } from '../../domain/query.js';
+import type { Answer, Facts } from '../../subject/protocol.js';
 import type { ReasonerTools } from '../reasoner.js';
 
 /** An older answer is asked for again: after an act or a long wait for a person the world has moved. */

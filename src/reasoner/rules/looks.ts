@@ -1,8 +1,8 @@
-import type { Suspect } from '../../../subjects/protocol.js';
-import type { Digest } from '../../domain/digest.js';
-import { isNotAvailable } from '../../domain/evidence.js';
-import { MAX_CALLS_PER_LOOK, type NextStep } from '../../domain/next-step.js';
-import { type Call, callBytes } from '../../domain/query.js';
+import type { Digest } from '../../domain/diagnosis/digest.js';
+import { isNotAvailable } from '../../domain/diagnosis/evidence.js';
+import { MAX_CALLS_PER_LOOK, type NextStep } from '../../domain/diagnosis/next-step.js';
+import { type Call, callBytes } from '../../domain/diagnosis/query.js';
+import type { Suspect } from '../../subject/protocol.js';
 import type { Board } from './board.js';
 import { asked } from './facts.js';
 import { hasActed } from './has-acted.js';

@@ -1,6 +1,6 @@
-import type { DiagnosisRule } from '../../../subjects/protocol.js';
 import type { Target } from '../../domain/ids.js';
-import type { Violation } from '../../domain/violation.js';
+import type { Violation } from '../../domain/monitor/violation.js';
+import type { DiagnosisRule } from '../../subject/protocol.js';
 
 /** A rule, and what it would explain. */
 export interface Followed<P> {

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { Instant } from '../../../src/domain/ids.js';
-import { gap, known, type Reading } from '../../../src/domain/reading.js';
+import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
 import { withTimeout } from '../../../src/host/responsive-clock.js';
 import type { Clients, NodeStatus, Silence } from '../picture.js';
 

@@ -1,10 +1,10 @@
+import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import { instant, type Target } from '../../../src/domain/ids.js';
 import type { ProfileName } from '../../../src/domain/profile.js';
-import type { HttpCall } from '../../../src/domain/query.js';
 import { withTimeout } from '../../../src/host/responsive-clock.js';
-import type { StatusOf } from '../../processes/look.js';
-import type { HttpAnswer, SubjectEyes } from '../../protocol.js';
+import type { HttpAnswer, SubjectEyes } from '../../../src/subject/protocol.js';
 import type { RedisPicture } from '../../redis/picture.js';
+import type { StatusOf } from '../../shared/processes/look.js';
 import type { LimiterPicture } from '../picture.js';
 import { WATCH } from '../profiles.js';
 import { type Asking, lookAtClients, lookAtNode } from './answers.js';

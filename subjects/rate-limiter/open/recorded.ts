@@ -1,4 +1,4 @@
-import type { OpenSubject } from '../../type.js';
+import type { OpenSubject } from '../../../src/subject/type.js';
 import type { LimiterPicture } from '../picture.js';
 import { RATE_LIMITER } from '../subject.js';
 

@@ -1,6 +1,6 @@
-import { counted } from '../../../src/domain/story.js';
-import { statusWords } from '../../processes/status.js';
+import { counted } from '../../../src/domain/render/story.js';
 import { summaryOf as ofRedis } from '../../redis/picture/summary.js';
+import { statusWords } from '../../shared/processes/status.js';
 import type { LimiterNode, LimiterPicture } from '../picture.js';
 import { answering, changedLimits, changeWords, isCacheFull, isClockOff, statusOf } from './look-up.js';
 

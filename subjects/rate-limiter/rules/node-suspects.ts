@@ -1,11 +1,17 @@
 import type { Instant, Target } from '../../../src/domain/ids.js';
-import { assessCutOff, assessDead, assessFrozen, assessStopped, type NodeFacts } from '../../processes/assess.js';
-import { LABCTL } from '../../processes/labctl.js';
-import { crashWords } from '../../processes/relapse.js';
-import { statusWords } from '../../processes/status.js';
-import { toldLog, toldStatus } from '../../processes/told.js';
-import type { Assessment, Cure, Facts, Suspect } from '../../protocol.js';
-import { open, refuted, supported } from '../../verdicts/assessment.js';
+import type { Assessment, Cure, Facts, Suspect } from '../../../src/subject/protocol.js';
+import {
+  assessCutOff,
+  assessDead,
+  assessFrozen,
+  assessStopped,
+  type NodeFacts,
+} from '../../shared/processes/assess.js';
+import { LABCTL } from '../../shared/processes/labctl.js';
+import { crashWords } from '../../shared/processes/relapse.js';
+import { statusWords } from '../../shared/processes/status.js';
+import { toldLog, toldStatus } from '../../shared/processes/told.js';
+import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
 import { nodeNamed, statusOf } from '../picture/look-up.js';
 import type { LimiterPicture } from '../picture.js';
 import { processOf } from '../processes.js';

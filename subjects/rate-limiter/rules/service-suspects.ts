@@ -1,7 +1,7 @@
+import type { Call } from '../../../src/domain/diagnosis/query.js';
 import type { EvidenceId } from '../../../src/domain/ids.js';
-import type { Call } from '../../../src/domain/query.js';
-import type { Assessment, Cure, Facts, Suspect } from '../../protocol.js';
-import { open, refuted, supported, undecided } from '../../verdicts/assessment.js';
+import type { Assessment, Cure, Facts, Suspect } from '../../../src/subject/protocol.js';
+import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
 import { answering, changedLimits, changeWords, isCacheFull, isClockOff } from '../picture/look-up.js';
 import type { LimiterPicture } from '../picture.js';
 import { askLimits, askNode } from '../services.js';

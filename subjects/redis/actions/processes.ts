@@ -1,7 +1,7 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { relapseWords } from '../../processes/relapse.js';
-import type { Action, Judged } from '../../protocol.js';
-import { allOf, no, yes } from '../../verdicts/judged.js';
+import type { Action, Judged } from '../../../src/subject/protocol.js';
+import { relapseWords } from '../../shared/processes/relapse.js';
+import { allOf, no, yes } from '../../shared/verdicts/judged.js';
 import { serverNamed, witnessOf } from '../picture/look-up.js';
 import { whyNotStart } from '../picture/persistence.js';
 import type { RedisPicture } from '../picture.js';

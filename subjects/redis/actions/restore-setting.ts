@@ -1,7 +1,7 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { opposite } from '../../../src/domain/reading.js';
-import type { Action, Judged } from '../../protocol.js';
-import { no, unknown, yes } from '../../verdicts/judged.js';
+import { opposite } from '../../../src/domain/monitor/reading.js';
+import type { Action, Judged } from '../../../src/subject/protocol.js';
+import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { redisCall } from '../commands.js';
 import { changeOf, serverIn, settingIn } from '../picture/changes.js';
 import { serverNamed } from '../picture/look-up.js';

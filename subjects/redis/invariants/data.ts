@@ -1,7 +1,7 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { isUnavailable } from '../../../src/domain/reading.js';
-import type { Invariant } from '../../protocol.js';
-import { broken, checkEach, type Finding, HOLDS, UNKNOWN, unknownWithout } from '../../verdicts/check.js';
+import { isUnavailable } from '../../../src/domain/monitor/reading.js';
+import type { Invariant } from '../../../src/subject/protocol.js';
+import { broken, checkEach, type Finding, HOLDS, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
 import { lastInfo, limitsOf, primariesOf, serversOf } from '../picture/look-up.js';
 import { refusalOf } from '../picture/refusals.js';
 import { bytesWords } from '../picture/words.js';

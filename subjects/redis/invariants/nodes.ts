@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Invariant } from '../../protocol.js';
-import { broken, checkEach, type Finding, HOLDS, LATE, UNKNOWN, unknownWithout } from '../../verdicts/check.js';
+import type { Invariant } from '../../../src/subject/protocol.js';
+import { broken, checkEach, type Finding, HOLDS, LATE, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
 import { failoverOf } from '../picture/failover.js';
 import { isSilent, lastInfo, limitsOf, serversOf, setsIn } from '../picture/look-up.js';
 import type { RedisPicture, Sentinel, Server } from '../picture.js';

@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Invariant } from '../../protocol.js';
-import { broken, checkOf, type Finding, HOLDS, UNKNOWN } from '../../verdicts/check.js';
+import type { Invariant } from '../../../src/subject/protocol.js';
+import { broken, checkOf, type Finding, HOLDS, UNKNOWN } from '../../shared/verdicts/check.js';
 import { failoverOf } from '../picture/failover.js';
 import { ageIn, limitsOf, primariesOf } from '../picture/look-up.js';
 import type { ClusterState, RedisPicture, Server } from '../picture.js';

@@ -1,4 +1,4 @@
-import { reachedAt } from '../../address.js';
+import { reachedAt } from '../../../src/subject/address.js';
 import type { ClusterNode, ClusterState } from '../picture.js';
 import { fieldsIn } from './info.js';
 

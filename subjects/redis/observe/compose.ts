@@ -1,7 +1,7 @@
-import { NOT_AVAILABLE } from '../../../src/domain/evidence.js';
+import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { Instant, Target } from '../../../src/domain/ids.js';
-import { gap, known, mapReading, type Reading } from '../../../src/domain/reading.js';
-import type { StatusOf } from '../../processes/look.js';
+import { gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
+import type { StatusOf } from '../../shared/processes/look.js';
 import type { Reach, RedisPicture, Sentinel, Server } from '../picture.js';
 import type { NodeLook } from './node.js';
 import type { Copy } from './sets.js';

@@ -1,6 +1,6 @@
 import { ErrorReply, RedisClient } from '@redis/client';
 import { responsiveNow, startTimeout, withTimeout } from '../../../src/host/responsive-clock.js';
-import { addressOf } from '../../address.js';
+import { addressOf } from '../../../src/subject/address.js';
 
 /** How a server is talked to; absent parts: without. */
 export interface RedisAccess {

@@ -1,5 +1,5 @@
-import type { HttpCall } from '../../../src/domain/query.js';
-import type { HttpAnswer } from '../../protocol.js';
+import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
+import type { HttpAnswer } from '../../../src/subject/protocol.js';
 import { wordsIn } from '../commands.js';
 import type { RedisPicture } from '../picture.js';
 import type { Connection } from './connection.js';

@@ -1,9 +1,9 @@
 import { instant, type Target } from '../../../src/domain/ids.js';
 import type { ProfileName } from '../../../src/domain/profile.js';
 import { busyWords, isTooSlowFor, type SlowdownWatch, startSlowdownWatch } from '../../../src/host/slowdown.js';
-import type { StatusOf } from '../../processes/look.js';
-import type { Service } from '../../processes/manager.js';
-import type { SubjectEyes, Tier } from '../../protocol.js';
+import type { SubjectEyes, Tier } from '../../../src/subject/protocol.js';
+import type { StatusOf } from '../../shared/processes/look.js';
+import type { Service } from '../../shared/processes/manager.js';
 import type { RedisPicture } from '../picture.js';
 import { PROFILES } from '../profiles.js';
 import { compose, copiesIn, type Named, nodesIn } from './compose.js';

@@ -1,4 +1,4 @@
-import { addressText, reachedAt } from '../../address.js';
+import { addressText, reachedAt } from '../../../src/subject/address.js';
 import { type Counts, type PrimaryLink, REFUSALS, type ReplicaLink, type ServerInfo } from '../picture.js';
 
 /** The fields of `INFO`, whatever section they stand in. */

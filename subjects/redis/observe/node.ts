@@ -1,6 +1,6 @@
 import { type Instant, instant } from '../../../src/domain/ids.js';
-import { gap, known, type Reading } from '../../../src/domain/reading.js';
-import type { Tier } from '../../protocol.js';
+import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
+import type { Tier } from '../../../src/subject/protocol.js';
 import type { ClusterState, Lately, Reach, ServerInfo, SettingChange, Settings } from '../picture.js';
 import { clusterIn } from './cluster.js';
 import type { Connection, Reply } from './connection.js';

@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Tier } from '../../protocol.js';
+import type { Tier } from '../../../src/subject/protocol.js';
 import type { Kept, Node, NodeLook } from './node.js';
 
 export interface RosterOptions {

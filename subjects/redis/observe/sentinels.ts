@@ -1,4 +1,4 @@
-import { addressText, reachedAt } from '../../address.js';
+import { addressText, reachedAt } from '../../../src/subject/address.js';
 import type { Watched } from '../picture.js';
 import { manyPairsIn } from './replies.js';
 

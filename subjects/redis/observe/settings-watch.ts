@@ -1,6 +1,6 @@
-import { NOT_AVAILABLE } from '../../../src/domain/evidence.js';
+import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import { type Instant, instant } from '../../../src/domain/ids.js';
-import { gap, known, type Reading } from '../../../src/domain/reading.js';
+import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
 import { SETTINGS, type SettingChange, type Settings } from '../picture.js';
 import type { Connection, Reply } from './connection.js';
 import { pairsIn } from './replies.js';

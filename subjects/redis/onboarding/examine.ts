@@ -1,5 +1,5 @@
 import { type Finding, fix, ok, unreachable, wordsOf } from '../../../src/domain/finding.js';
-import type { MeetDeps } from '../../onboarding.js';
+import type { MeetDeps } from '../../../src/subject/onboarding.js';
 import { connectionTo, type RedisAccess } from '../observe/connection.js';
 import { readAccess } from '../open/access.js';
 import { lastInfo, setsIn, watchedAs } from '../picture/look-up.js';

@@ -1,7 +1,7 @@
 import { instant } from '../../../src/domain/ids.js';
-import { gap, known, type Reading } from '../../../src/domain/reading.js';
-import { counted } from '../../../src/domain/story.js';
-import type { MeetDeps } from '../../onboarding.js';
+import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
+import { counted } from '../../../src/domain/render/story.js';
+import type { MeetDeps } from '../../../src/subject/onboarding.js';
 import { createRedisEyes } from '../observe/eyes.js';
 import { readAccess } from '../open/access.js';
 import { namesBy } from '../open/names.js';

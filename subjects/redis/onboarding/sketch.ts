@@ -1,7 +1,7 @@
 import { stringify } from 'yaml';
-import { counted } from '../../../src/domain/story.js';
-import { addressOf } from '../../address.js';
-import type { HostSketch, Sketch } from '../../onboarding.js';
+import { counted } from '../../../src/domain/render/story.js';
+import { addressOf } from '../../../src/subject/address.js';
+import type { HostSketch, Sketch } from '../../../src/subject/onboarding.js';
 import { lastInfo } from '../picture/look-up.js';
 import type { RedisPicture } from '../picture.js';
 

@@ -1,5 +1,5 @@
 import { type Finding, fix } from '../../../src/domain/finding.js';
-import { addressOf, addressText } from '../../address.js';
+import { addressOf, addressText } from '../../../src/subject/address.js';
 import type { Connection } from '../observe/connection.js';
 
 /** Sentinels tell a server their name and not where they listen; mostly it is here. */

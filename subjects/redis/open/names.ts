@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { addressOf, addressText } from '../../address.js';
-import type { HostSettings } from '../../settings.js';
+import { addressOf, addressText } from '../../../src/subject/address.js';
+import type { HostSettings } from '../../../src/subject/settings.js';
 import type { Kept } from '../observe/node.js';
 import type { RedisPicture } from '../picture.js';
 

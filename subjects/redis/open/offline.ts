@@ -1,4 +1,4 @@
-import type { Memory, SubjectRules } from '../../type.js';
+import type { Memory, SubjectRules } from '../../../src/subject/type.js';
 import { fleetRedis } from '../fleet.js';
 import type { RedisSettings } from '../settings.js';
 import { endpointsOf, keptIn, namesBy } from './names.js';

@@ -1,4 +1,4 @@
-import type { OpenSubject } from '../../type.js';
+import type { OpenSubject } from '../../../src/subject/type.js';
 import { fleetRedis } from '../fleet.js';
 import type { RedisPicture } from '../picture.js';
 import { REDIS } from '../subject.js';

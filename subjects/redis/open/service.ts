@@ -1,7 +1,7 @@
 import { renewed } from '../../../src/config/renewed.js';
-import { NOT_AVAILABLE } from '../../../src/domain/evidence.js';
-import { lookAtProcesses } from '../../processes/look.js';
-import type { OpenDeps, OpenSubject } from '../../type.js';
+import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
+import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
+import { lookAtProcesses } from '../../shared/processes/look.js';
 import { fleetRedis } from '../fleet.js';
 import { createRedisEyes } from '../observe/eyes.js';
 import type { RedisPicture } from '../picture.js';

@@ -1,7 +1,7 @@
-import { addressOf } from '../../address.js';
-import type { Service } from '../../processes/manager.js';
-import { serviceOf } from '../../processes/service-of.js';
-import type { HostSettings } from '../../settings.js';
+import { addressOf } from '../../../src/subject/address.js';
+import type { HostSettings } from '../../../src/subject/settings.js';
+import type { Service } from '../../shared/processes/manager.js';
+import { serviceOf } from '../../shared/processes/service-of.js';
 import type { Named } from '../observe/compose.js';
 
 /**

@@ -1,5 +1,5 @@
-import type { Expectation } from '../../../src/domain/expectation.js';
-import { statusWords } from '../../processes/status.js';
+import type { Expectation } from '../../../src/domain/diagnosis/expectation.js';
+import { statusWords } from '../../shared/processes/status.js';
 import type { RedisPicture } from '../picture.js';
 
 /** The host says that somebody asked for the end of the process. */

@@ -1,5 +1,5 @@
+import type { BasisFact } from '../../../src/domain/approval/proposal.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { BasisFact } from '../../../src/domain/proposal.js';
 import type { RedisPicture } from '../picture.js';
 import { changeOf, serverIn } from './changes.js';
 import { lastInfo, serverNamed, witnessOf } from './look-up.js';

@@ -1,6 +1,6 @@
 import type { Instant, Target } from '../../../src/domain/ids.js';
-import { type Gap, gap, type Reading } from '../../../src/domain/reading.js';
-import type { ProcessStatus } from '../../processes/status.js';
+import { type Gap, gap, type Reading } from '../../../src/domain/monitor/reading.js';
+import type { ProcessStatus } from '../../shared/processes/status.js';
 import type { Reach, RedisPicture, Sentinel, Server, ServerInfo, Watched } from '../picture.js';
 import { PROFILES, type RedisLimits } from '../profiles.js';
 

@@ -1,7 +1,7 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Verdict } from '../../../src/domain/reading.js';
+import type { Verdict } from '../../../src/domain/monitor/reading.js';
 import type { Group, Member, QuorumPicture } from '../../../src/policy/quorum-picture.js';
-import { statusWords } from '../../processes/status.js';
+import { statusWords } from '../../shared/processes/status.js';
 import type { RedisPicture, Sentinel, Server } from '../picture.js';
 import { doesAnswer, isSilent, lastInfo, serversOf, setsIn } from './look-up.js';
 

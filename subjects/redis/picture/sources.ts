@@ -1,5 +1,5 @@
-import type { MissingSource } from '../../protocol.js';
-import { missingOnNodes, missingSource } from '../../verdicts/missing-sources.js';
+import type { MissingSource } from '../../../src/subject/protocol.js';
+import { missingOnNodes, missingSource } from '../../shared/verdicts/missing-sources.js';
 import type { RedisPicture } from '../picture.js';
 
 /** Lists the sources of a Redis that gave no data, the most important first. */

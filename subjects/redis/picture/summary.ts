@@ -1,8 +1,8 @@
-import { isNotAvailable } from '../../../src/domain/evidence.js';
+import { isNotAvailable } from '../../../src/domain/diagnosis/evidence.js';
 import type { Target } from '../../../src/domain/ids.js';
-import { counted } from '../../../src/domain/story.js';
-import { statusWords } from '../../processes/status.js';
-import { ageWords } from '../../verdicts/age.js';
+import { counted } from '../../../src/domain/render/story.js';
+import { statusWords } from '../../shared/processes/status.js';
+import { ageWords } from '../../shared/verdicts/age.js';
 import type { RedisPicture, Sentinel, Server } from '../picture.js';
 import { doesAnswer, isSilent, lastInfo, primariesOf, serversOf, setsIn, watchedAs } from './look-up.js';
 import { refusalOf } from './refusals.js';

@@ -1,8 +1,8 @@
+import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { EvidenceId, Target } from '../../../src/domain/ids.js';
-import type { HttpCall } from '../../../src/domain/query.js';
-import type { NodeFacts } from '../../processes/assess.js';
-import { toldLog, toldStatus } from '../../processes/told.js';
-import type { Facts } from '../../protocol.js';
+import type { Facts } from '../../../src/subject/protocol.js';
+import type { NodeFacts } from '../../shared/processes/assess.js';
+import { toldLog, toldStatus } from '../../shared/processes/told.js';
 import { doesAnswer, nodeNamed } from '../picture/look-up.js';
 import type { RedisPicture } from '../picture.js';
 import { managerOf, processOf } from '../processes.js';

@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Cure } from '../../protocol.js';
+import type { Cure } from '../../../src/subject/protocol.js';
 import { serverIn, settingIn } from '../picture/changes.js';
 import type { SettingChange } from '../picture.js';
 

@@ -1,7 +1,7 @@
+import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { HttpCall } from '../../../src/domain/query.js';
-import type { Assessment, Suspect } from '../../protocol.js';
-import { open, refuted, supported, undecided } from '../../verdicts/assessment.js';
+import type { Assessment, Suspect } from '../../../src/subject/protocol.js';
+import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
 import { redisCall } from '../commands.js';
 import { changeOf, settingTarget } from '../picture/changes.js';

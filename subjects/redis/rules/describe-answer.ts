@@ -1,6 +1,6 @@
-import type { Call } from '../../../src/domain/query.js';
-import type { ProcessManager } from '../../processes/manager.js';
-import { statusWords } from '../../processes/status.js';
+import type { Call } from '../../../src/domain/diagnosis/query.js';
+import type { ProcessManager } from '../../shared/processes/manager.js';
+import { statusWords } from '../../shared/processes/status.js';
 
 /** `Subject.describeAnswer` for the word of a host and of a Sentinel; anything else speaks for itself. */
 export const describeAnswerOf =

@@ -1,4 +1,4 @@
-import type { Call } from '../../../src/domain/query.js';
+import type { Call } from '../../../src/domain/diagnosis/query.js';
 
 /**
  * An answer without the keys and values that clients keep. Of a slow command its name is left, and the hash of a script; what is not

@@ -1,10 +1,10 @@
-import { NOT_AVAILABLE } from '../../../src/domain/evidence.js';
+import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { Target } from '../../../src/domain/ids.js';
-import { assessCutOff, assessDead, assessFrozen, assessStopped } from '../../processes/assess.js';
-import { crashWords } from '../../processes/relapse.js';
-import { statusWords } from '../../processes/status.js';
-import type { Assessment, Suspect } from '../../protocol.js';
-import { open, refuted, supported, tooEarly, undecided } from '../../verdicts/assessment.js';
+import type { Assessment, Suspect } from '../../../src/subject/protocol.js';
+import { assessCutOff, assessDead, assessFrozen, assessStopped } from '../../shared/processes/assess.js';
+import { crashWords } from '../../shared/processes/relapse.js';
+import { statusWords } from '../../shared/processes/status.js';
+import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
 import { redisCall } from '../commands.js';
 import { bestReplica, failoverOf } from '../picture/failover.js';

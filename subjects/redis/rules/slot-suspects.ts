@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Suspect } from '../../protocol.js';
-import { open, refuted, supported } from '../../verdicts/assessment.js';
+import type { Suspect } from '../../../src/subject/protocol.js';
+import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
 import { redisCall } from '../commands.js';
 import { doesAnswer, isSilent } from '../picture/look-up.js';
 import type { RedisPicture } from '../picture.js';

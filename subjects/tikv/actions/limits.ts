@@ -1,7 +1,7 @@
+import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { HttpCall } from '../../../src/domain/query.js';
-import type { Action, Judged } from '../../protocol.js';
-import { no, unknown, yes } from '../../verdicts/judged.js';
+import type { Action, Judged } from '../../../src/subject/protocol.js';
+import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import {
   isStrangled,
   type LimitName,

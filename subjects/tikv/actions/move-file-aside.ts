@@ -1,8 +1,8 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { opposite } from '../../../src/domain/reading.js';
-import { asideOf, moveOf } from '../../obstacles/volume.js';
-import type { Action, Judged } from '../../protocol.js';
-import { no, unknown, yes } from '../../verdicts/judged.js';
+import { opposite } from '../../../src/domain/monitor/reading.js';
+import type { Action, Judged } from '../../../src/subject/protocol.js';
+import { asideOf, moveOf } from '../../shared/host-diagnostics/volume.js';
+import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { hostStateOf, straysOf } from '../picture/volumes.js';
 import type { TikvPicture } from '../picture.js';
 import { asRoot, nodeIn, thingIn } from './on-host.js';

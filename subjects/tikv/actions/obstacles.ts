@@ -1,7 +1,7 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { opposite } from '../../../src/domain/reading.js';
-import type { Action, Judged } from '../../protocol.js';
-import { no, unknown, yes } from '../../verdicts/judged.js';
+import { opposite } from '../../../src/domain/monitor/reading.js';
+import type { Action, Judged } from '../../../src/subject/protocol.js';
+import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { checkObstacles, type Obstacle, type ObstacleKind } from '../picture/obstacles.js';
 import type { TikvPicture } from '../picture.js';
 import { asRoot, nodeIn, thingIn } from './on-host.js';

@@ -1,5 +1,5 @@
+import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { ShellCall } from '../../../src/domain/query.js';
 import type { TikvPicture } from '../picture.js';
 
 /** Of a target that is something on the host of a node, as `tikv-1 /data/core.1`: the node. */

@@ -1,9 +1,9 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { opposite } from '../../../src/domain/reading.js';
-import { type ChangedSetting, RELOAD } from '../../obstacles/setting.js';
-import { asideOf, moveOf } from '../../obstacles/volume.js';
-import type { Action, Judged } from '../../protocol.js';
-import { no, unknown, yes } from '../../verdicts/judged.js';
+import { opposite } from '../../../src/domain/monitor/reading.js';
+import type { Action, Judged } from '../../../src/subject/protocol.js';
+import { type ChangedSetting, RELOAD } from '../../shared/host-diagnostics/setting.js';
+import { asideOf, moveOf } from '../../shared/host-diagnostics/volume.js';
+import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { settingsOf, settingWords } from '../picture/settings.js';
 import { hostStateOf } from '../picture/volumes.js';
 import type { TikvPicture } from '../picture.js';

@@ -1,4 +1,4 @@
-import type { Action } from '../../protocol.js';
+import type { Action } from '../../../src/subject/protocol.js';
 import type { TikvPicture } from '../picture.js';
 import { processOf } from '../processes.js';
 import { processRuns, witnessed } from './witnessed.js';

@@ -1,7 +1,7 @@
-import type { Inverse } from '../../../src/domain/proposal.js';
-import { opposite } from '../../../src/domain/reading.js';
-import type { Action, Judged } from '../../protocol.js';
-import { no, unknown, yes } from '../../verdicts/judged.js';
+import type { Inverse } from '../../../src/domain/approval/proposal.js';
+import { opposite } from '../../../src/domain/monitor/reading.js';
+import type { Action, Judged } from '../../../src/subject/protocol.js';
+import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { foreignSchedulers } from '../picture/orders.js';
 import type { TikvPicture } from '../picture.js';
 import { changePd } from '../services.js';

@@ -1,7 +1,7 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { type ProcessStatus, statusWords } from '../../processes/status.js';
-import type { Judged } from '../../protocol.js';
-import { no, unknown, yes } from '../../verdicts/judged.js';
+import type { Judged } from '../../../src/subject/protocol.js';
+import { type ProcessStatus, statusWords } from '../../shared/processes/status.js';
+import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { witnessOf } from '../picture/look-up.js';
 import type { TikvPicture } from '../picture.js';
 

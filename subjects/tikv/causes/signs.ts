@@ -1,8 +1,8 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { statusWords } from '../../processes/status.js';
-import type { Judged } from '../../protocol.js';
-import { ageWords } from '../../verdicts/age.js';
-import { no, unknown, yes } from '../../verdicts/judged.js';
+import type { Judged } from '../../../src/subject/protocol.js';
+import { statusWords } from '../../shared/processes/status.js';
+import { ageWords } from '../../shared/verdicts/age.js';
+import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { describeClusterIdChange } from '../picture/cluster-id.js';
 import { doesAnswer, pdNamed, reachOf, storeNamed, timesOf, witnessOf } from '../picture/look-up.js';
 import { isFreshlyUp, pdOpinionOf, youthOfLeader } from '../picture/pd-opinion.js';

@@ -1,7 +1,7 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { isFlapping, linkWords } from '../../obstacles/link.js';
-import type { Judged } from '../../protocol.js';
-import { no, unknown, yes } from '../../verdicts/judged.js';
+import type { Judged } from '../../../src/subject/protocol.js';
+import { isFlapping, linkWords } from '../../shared/host-diagnostics/link.js';
+import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { freeRatioOf } from '../picture/free-space.js';
 import { storeNamed } from '../picture/look-up.js';
 import { checkObstacles, type ObstacleKind } from '../picture/obstacles.js';

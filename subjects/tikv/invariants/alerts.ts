@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Violation } from '../../../src/domain/violation.js';
+import type { Violation } from '../../../src/domain/monitor/violation.js';
 import type { TikvPicture } from '../picture.js';
 import { storeReachable, storeUp } from './stores.js';
 

@@ -1,5 +1,5 @@
-import type { Invariant } from '../../protocol.js';
-import { broken, checkEach, checkOf, type Finding, HOLDS, UNKNOWN } from '../../verdicts/check.js';
+import type { Invariant } from '../../../src/subject/protocol.js';
+import { broken, checkEach, checkOf, type Finding, HOLDS, UNKNOWN } from '../../shared/verdicts/check.js';
 import { isTiFlashStore } from '../picture/engine.js';
 import { freeRatioOf } from '../picture/free-space.js';
 import { pdOpinionOf } from '../picture/pd-opinion.js';

@@ -1,7 +1,7 @@
-import type { Gap } from '../../../src/domain/reading.js';
-import { isWhole } from '../../../src/domain/violation.js';
-import type { Invariant } from '../../protocol.js';
-import { type Finding, LATE, unknownWithout } from '../../verdicts/check.js';
+import type { Gap } from '../../../src/domain/monitor/reading.js';
+import { isWhole } from '../../../src/domain/monitor/violation.js';
+import type { Invariant } from '../../../src/subject/protocol.js';
+import { type Finding, LATE, unknownWithout } from '../../shared/verdicts/check.js';
 import type { TikvPicture } from '../picture.js';
 
 /** What was not told, or is not believed because this machine is too busy. */

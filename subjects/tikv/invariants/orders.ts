@@ -1,6 +1,6 @@
-import type { Reading } from '../../../src/domain/reading.js';
-import type { Invariant } from '../../protocol.js';
-import { asOld, broken, checkOf, type Finding, HOLDS, UNKNOWN, unknownWithout } from '../../verdicts/check.js';
+import type { Reading } from '../../../src/domain/monitor/reading.js';
+import type { Invariant } from '../../../src/subject/protocol.js';
+import { asOld, broken, checkOf, type Finding, HOLDS, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
 import { IMPORT_WORDS, isImportLike } from '../picture/maintenance.js';
 import { brakesIn, brakeWords, forgottenSchedulers } from '../picture/orders.js';
 import type { TikvPicture } from '../picture.js';

@@ -1,6 +1,6 @@
-import { isUnavailable } from '../../../src/domain/reading.js';
-import type { Invariant } from '../../protocol.js';
-import { broken, checkEach, checkOf, type Finding, HOLDS, UNKNOWN } from '../../verdicts/check.js';
+import { isUnavailable } from '../../../src/domain/monitor/reading.js';
+import type { Invariant } from '../../../src/subject/protocol.js';
+import { broken, checkEach, checkOf, type Finding, HOLDS, UNKNOWN } from '../../shared/verdicts/check.js';
 import { describeClusterIdChange } from '../picture/cluster-id.js';
 import { ageIn, doesAnswer, timesOf } from '../picture/look-up.js';
 import { isUnchecked, membersInQuorum, memberWords, pdMajority } from '../picture/pd-quorum.js';

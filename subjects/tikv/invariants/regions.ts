@@ -1,7 +1,7 @@
-import { factOf, type Reading } from '../../../src/domain/reading.js';
-import type { Check, Severity } from '../../../src/domain/violation.js';
-import type { Invariant } from '../../protocol.js';
-import { asOld, broken, checkOf, type Finding, HOLDS, UNKNOWN, unknownWithout } from '../../verdicts/check.js';
+import { factOf, type Reading } from '../../../src/domain/monitor/reading.js';
+import type { Check, Severity } from '../../../src/domain/monitor/violation.js';
+import type { Invariant } from '../../../src/subject/protocol.js';
+import { asOld, broken, checkOf, type Finding, HOLDS, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
 import { ageIn, pdNamed, timesOf } from '../picture/look-up.js';
 import { isLost, youthOfLeader } from '../picture/pd-opinion.js';
 import { regionsHave } from '../picture/words.js';

@@ -1,5 +1,5 @@
-import type { Invariant } from '../../protocol.js';
-import { broken, checkEach, checkOf, type Finding, HOLDS, UNKNOWN } from '../../verdicts/check.js';
+import type { Invariant } from '../../../src/subject/protocol.js';
+import { broken, checkEach, checkOf, type Finding, HOLDS, UNKNOWN } from '../../shared/verdicts/check.js';
 import { isFailing, troubleOfClients } from '../picture/clients.js';
 import type { TikvPicture } from '../picture.js';
 import { PROFILES } from '../profiles.js';

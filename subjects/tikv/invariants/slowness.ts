@@ -1,6 +1,6 @@
-import { factOf } from '../../../src/domain/reading.js';
-import type { Invariant } from '../../protocol.js';
-import { broken, checkEach, type Finding, HOLDS, UNKNOWN } from '../../verdicts/check.js';
+import { factOf } from '../../../src/domain/monitor/reading.js';
+import type { Invariant } from '../../../src/subject/protocol.js';
+import { broken, checkEach, type Finding, HOLDS, UNKNOWN } from '../../shared/verdicts/check.js';
 import { pdOpinionOf } from '../picture/pd-opinion.js';
 import { isDrained, leaderLossOf, serviceOf, slowAnswersOf, slowLinksIn, slowRiseOf } from '../picture/trends.js';
 import type { Store, TikvPicture } from '../picture.js';

@@ -1,7 +1,7 @@
-import type { Severity } from '../../../src/domain/violation.js';
-import type { Invariant } from '../../protocol.js';
-import { ageWords } from '../../verdicts/age.js';
-import { broken, checkEach, type Finding, HOLDS, UNKNOWN, unknownWithout } from '../../verdicts/check.js';
+import type { Severity } from '../../../src/domain/monitor/violation.js';
+import type { Invariant } from '../../../src/subject/protocol.js';
+import { ageWords } from '../../shared/verdicts/age.js';
+import { broken, checkEach, type Finding, HOLDS, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
 import { isTiFlashStore, TIFLASH_LOSS } from '../picture/engine.js';
 import { doesAnswer } from '../picture/look-up.js';
 import { storeInHand } from '../picture/maintenance.js';

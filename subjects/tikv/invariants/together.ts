@@ -1,4 +1,4 @@
-import type { Check, Severity } from '../../../src/domain/violation.js';
+import type { Check, Severity } from '../../../src/domain/monitor/violation.js';
 import type { Store } from '../picture.js';
 
 interface Together {

@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 import { startTimeout } from '../../../src/host/responsive-clock.js';
-import { addressOf } from '../../address.js';
+import { addressOf } from '../../../src/subject/address.js';
 import type { ClientPort } from '../picture.js';
 
 export interface Knock {

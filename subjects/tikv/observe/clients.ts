@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { instant } from '../../../src/domain/ids.js';
-import { gap, known, mapReading, type Reading } from '../../../src/domain/reading.js';
+import { gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { Clients, Probe } from '../picture.js';
 import { askHttp } from './http.js';
 

@@ -1,6 +1,6 @@
-import { addressOf } from '../../address.js';
-import type { Connection, Member } from '../../obstacles/traffic.js';
-import type { Service } from '../../processes/manager.js';
+import { addressOf } from '../../../src/subject/address.js';
+import type { Connection, Member } from '../../shared/host-diagnostics/traffic.js';
+import type { Service } from '../../shared/processes/manager.js';
 import type { TikvInventory } from '../inventory.js';
 
 /** Lists the cluster's members and the connections that stores need: to each other store, and to each PD member. */

@@ -1,4 +1,4 @@
-import { gap, mapReading, type Reading } from '../../../src/domain/reading.js';
+import { gap, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { CopyRules, LabelConstraint } from '../picture.js';
 import { type PdReader, readPd } from './pd-readings.js';
 import { replicationSchema, rulesSchema } from './pd-schemas.js';

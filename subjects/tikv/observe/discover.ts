@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import type { Reading } from '../../../src/domain/reading.js';
-import { addressOf, addressText, reachedAt } from '../../address.js';
+import type { Reading } from '../../../src/domain/monitor/reading.js';
+import { addressOf, addressText, reachedAt } from '../../../src/subject/address.js';
 import type { InventoryStore, TikvInventory } from '../inventory.js';
 import type { HttpAccess } from './http.js';
 import { createPdClient } from './pd-client.js';

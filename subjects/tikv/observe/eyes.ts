@@ -1,11 +1,11 @@
-import type { Cause } from '../../../src/domain/cause.js';
+import type { Cause } from '../../../src/domain/diagnosis/cause.js';
 import { instant } from '../../../src/domain/ids.js';
-import { factOf, gap, mapReading, type Reading, type Seen } from '../../../src/domain/reading.js';
+import { factOf, gap, mapReading, type Reading, type Seen } from '../../../src/domain/monitor/reading.js';
 import { totalStallMs } from '../../../src/host/responsive-clock.js';
 import { busyWords, isTooSlowFor, type SlowdownWatch, startSlowdownWatch } from '../../../src/host/slowdown.js';
-import type { StatusOf } from '../../processes/look.js';
-import type { Service } from '../../processes/manager.js';
-import type { SubjectEyes, Tier } from '../../protocol.js';
+import type { SubjectEyes, Tier } from '../../../src/subject/protocol.js';
+import type { StatusOf } from '../../shared/processes/look.js';
+import type { Service } from '../../shared/processes/manager.js';
 import type { TikvInventory } from '../inventory.js';
 import type { Clients, Placement, Probe, TikvPicture, Vitals } from '../picture.js';
 import type { Profile } from '../profiles.js';

@@ -1,5 +1,5 @@
-import type { Reading } from '../../../src/domain/reading.js';
-import type { SubjectEyes } from '../../protocol.js';
+import type { Reading } from '../../../src/domain/monitor/reading.js';
+import type { SubjectEyes } from '../../../src/subject/protocol.js';
 import type { TikvInventory } from '../inventory.js';
 import type { TikvPicture } from '../picture.js';
 import type { Discovered } from './discover.js';

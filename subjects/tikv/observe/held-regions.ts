@@ -1,6 +1,6 @@
-import { NOT_AVAILABLE } from '../../../src/domain/evidence.js';
+import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import { instant } from '../../../src/domain/ids.js';
-import { factOf, gap, mapReading, type Reading } from '../../../src/domain/reading.js';
+import { factOf, gap, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { Regions, Scheduling } from '../picture.js';
 import { type PdReader, readPd } from './pd-readings.js';
 import { type PdRegions, type PdStoreEntry, type PdStores, regionsSchema } from './pd-schemas.js';

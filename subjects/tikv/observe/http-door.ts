@@ -1,5 +1,5 @@
-import type { HttpCall } from '../../../src/domain/query.js';
-import type { HttpAnswer } from '../../protocol.js';
+import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
+import type { HttpAnswer } from '../../../src/subject/protocol.js';
 import type { TikvInventory } from '../inventory.js';
 import { reachWords } from '../picture/words.js';
 import { askHttp, type HttpAccess, type HttpOutcome, statusDoor } from './http.js';

@@ -8,7 +8,7 @@ import { request as requestSecurely } from 'node:https';
 import { urlToHttpOptions } from 'node:url';
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
-import type { HttpCall } from '../../../src/domain/query.js';
+import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import { responsiveNow, startTimeout } from '../../../src/host/responsive-clock.js';
 
 /** How we show who we are, and know who answers; PEM texts. Absent parts: the system's CAs, no certificate, no header. */

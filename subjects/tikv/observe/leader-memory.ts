@@ -1,5 +1,5 @@
 import type { Instant } from '../../../src/domain/ids.js';
-import { factOf, mapReading, type Reading } from '../../../src/domain/reading.js';
+import { factOf, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { PdLeadership, PdMember } from '../picture.js';
 import type { PdMembers } from './pd-schemas.js';
 

@@ -1,7 +1,7 @@
-import { factOf, mapReading } from '../../../src/domain/reading.js';
+import { factOf, mapReading } from '../../../src/domain/monitor/reading.js';
 import { collect } from '../../../src/host/collect.js';
-import type { ProcessLook, StatusOf } from '../../processes/look.js';
-import type { Service } from '../../processes/manager.js';
+import type { ProcessLook, StatusOf } from '../../shared/processes/look.js';
+import type { Service } from '../../shared/processes/manager.js';
 
 type Look = Pick<ProcessLook, 'hosts' | 'timeoutMs' | 'signal'>;
 

@@ -1,5 +1,5 @@
-import { gap, type Reading } from '../../../src/domain/reading.js';
-import type { ProcessStatus } from '../../processes/status.js';
+import { gap, type Reading } from '../../../src/domain/monitor/reading.js';
+import type { ProcessStatus } from '../../shared/processes/status.js';
 import { isFailing, troubleOfClients } from '../picture/clients.js';
 import type { Clients, Vitals } from '../picture.js';
 

@@ -1,4 +1,4 @@
-import type { HttpCall } from '../../../src/domain/query.js';
+import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import { responsiveNow } from '../../../src/host/responsive-clock.js';
 import { createCancel } from './cancel.js';
 import { askHttp, type HttpAccess, type HttpOutcome } from './http.js';

@@ -1,6 +1,6 @@
-import { NOT_AVAILABLE } from '../../../src/domain/evidence.js';
-import { type Gap, gap, mapReading, type Reading } from '../../../src/domain/reading.js';
-import type { Tier } from '../../protocol.js';
+import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
+import { type Gap, gap, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
+import type { Tier } from '../../../src/subject/protocol.js';
 import { atLeast } from '../picture/version.js';
 import type { Regions, Scheduling } from '../picture.js';
 import type { Gentleness } from './gently.js';

@@ -1,7 +1,15 @@
 import { instant } from '../../../src/domain/ids.js';
-import { factOf, gap, isUnavailable, known, mapReading, type Reading, type Seen } from '../../../src/domain/reading.js';
-import type { StatusOf } from '../../processes/look.js';
-import type { Tier } from '../../protocol.js';
+import {
+  factOf,
+  gap,
+  isUnavailable,
+  known,
+  mapReading,
+  type Reading,
+  type Seen,
+} from '../../../src/domain/monitor/reading.js';
+import type { Tier } from '../../../src/subject/protocol.js';
+import type { StatusOf } from '../../shared/processes/look.js';
 import type { TikvInventory } from '../inventory.js';
 import { doesAnswer } from '../picture/look-up.js';
 import type { EtcdHealth, PdMember, Reach } from '../picture.js';

@@ -1,7 +1,7 @@
 import type { z } from 'zod';
-import { NOT_AVAILABLE } from '../../../src/domain/evidence.js';
+import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import { instant } from '../../../src/domain/ids.js';
-import { gap, known, type Reading } from '../../../src/domain/reading.js';
+import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
 import { parseLossless } from './json.js';
 import type { PdClient } from './pd-client.js';
 

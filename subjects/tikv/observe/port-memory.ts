@@ -1,5 +1,5 @@
-import { NOT_AVAILABLE } from '../../../src/domain/evidence.js';
-import { type Gap, gap, type Reading } from '../../../src/domain/reading.js';
+import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
+import { type Gap, gap, type Reading } from '../../../src/domain/monitor/reading.js';
 
 /** One port, and how it is asked. */
 export interface PortLook<T> {

@@ -1,5 +1,5 @@
 import { instant } from '../../../src/domain/ids.js';
-import { gap, known, type Reading } from '../../../src/domain/reading.js';
+import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
 import { responsiveNow } from '../../../src/host/responsive-clock.js';
 import type { Probe } from '../picture.js';
 

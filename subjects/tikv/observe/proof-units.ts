@@ -1,6 +1,6 @@
-import type { Cause } from '../../../src/domain/cause.js';
+import type { Cause } from '../../../src/domain/diagnosis/cause.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { Service } from '../../processes/manager.js';
+import type { Service } from '../../shared/processes/manager.js';
 import type { CauseName } from '../causes.js';
 import type { TikvInventory } from '../inventory.js';
 

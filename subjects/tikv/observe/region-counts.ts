@@ -1,4 +1,4 @@
-import { mapReading, type Reading } from '../../../src/domain/reading.js';
+import { mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { PeersByStore, Regions } from '../picture.js';
 import { type PdReader, readPd } from './pd-readings.js';
 import { amissSchema, countSchema, isLearner, type PdPeer, regionStatsSchema } from './pd-schemas.js';

@@ -1,4 +1,4 @@
-import { gap, type Reading } from '../../../src/domain/reading.js';
+import { gap, type Reading } from '../../../src/domain/monitor/reading.js';
 import { responsiveNow } from '../../../src/host/responsive-clock.js';
 import { atLeast } from '../picture/version.js';
 import { type PdReader, readPd } from './pd-readings.js';

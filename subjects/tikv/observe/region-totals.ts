@@ -1,7 +1,7 @@
-import { NOT_AVAILABLE } from '../../../src/domain/evidence.js';
+import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import { instant } from '../../../src/domain/ids.js';
-import { factOf, type Gap, gap, known, mapReading, type Reading } from '../../../src/domain/reading.js';
-import type { Tier } from '../../protocol.js';
+import { factOf, type Gap, gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
+import type { Tier } from '../../../src/subject/protocol.js';
 import type { Regions } from '../picture.js';
 import { type PdReader, readPd } from './pd-readings.js';
 import { countSchema, type PdStores } from './pd-schemas.js';

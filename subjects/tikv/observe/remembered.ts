@@ -1,4 +1,4 @@
-import type { Tier } from '../../protocol.js';
+import type { Tier } from '../../../src/subject/protocol.js';
 
 export interface Remembering<T> {
   readonly look: (signal?: AbortSignal) => Promise<T>;

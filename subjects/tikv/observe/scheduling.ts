@@ -1,4 +1,4 @@
-import { mapReading } from '../../../src/domain/reading.js';
+import { mapReading } from '../../../src/domain/monitor/reading.js';
 import type { Scheduling } from '../picture.js';
 import { askPdForHeld, askPdForLimits, askPdForPaused, askPdForSchedulers } from '../services.js';
 import { createCopyRulesLook } from './copy-rules.js';

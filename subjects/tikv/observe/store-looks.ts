@@ -1,7 +1,7 @@
 import { instant } from '../../../src/domain/ids.js';
-import { gap, known, mapReading, type Reading } from '../../../src/domain/reading.js';
-import { reachedAt } from '../../address.js';
-import type { StatusOf } from '../../processes/look.js';
+import { gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
+import { reachedAt } from '../../../src/subject/address.js';
+import type { StatusOf } from '../../shared/processes/look.js';
 import type { InventoryStore, TikvInventory } from '../inventory.js';
 import { doesAnswer } from '../picture/look-up.js';
 import type { ClientPort, Reach, Store } from '../picture.js';

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Instant, instant } from '../../../src/domain/ids.js';
-import { gap, known, mapReading, type Reading } from '../../../src/domain/reading.js';
+import { gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
 import { doesAnswer } from '../picture/look-up.js';
 import type { AnswerTimes, PdLeadership, PdStore, Scheduling, ScoreRise, Store, Trends } from '../picture.js';
 import { followScore, type NamedScore, type ScoreMemory, type ScoreName, scoresOf } from './score-memory.js';

@@ -1,5 +1,5 @@
 import { type Finding, fix, ok, unreachable, wordsOf } from '../../../src/domain/finding.js';
-import type { Reading } from '../../../src/domain/reading.js';
+import type { Reading } from '../../../src/domain/monitor/reading.js';
 import { type Discovered, discover } from '../observe/discover.js';
 import { askHttp, type HttpAccess, type HttpOutcome } from '../observe/http.js';
 import { describe } from '../observe/pd-client.js';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { MedicError } from '../../../src/domain/errors.js';
-import type { Reading } from '../../../src/domain/reading.js';
-import type { Likeness } from '../../lab.js';
+import type { Reading } from '../../../src/domain/monitor/reading.js';
+import type { Likeness } from '../../../src/subject/onboarding.js';
 import { type Discovered, discover } from '../observe/discover.js';
 import type { HttpAccess } from '../observe/http.js';
 import { createPdClient } from '../observe/pd-client.js';

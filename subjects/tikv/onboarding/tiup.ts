@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import * as z from 'zod';
 import { parseYaml, readConfigText } from '../../../src/config/yaml-file.js';
-import { addressOf, addressText } from '../../address.js';
-import type { HostSketch } from '../../onboarding.js';
+import { addressOf, addressText } from '../../../src/subject/address.js';
+import type { HostSketch } from '../../../src/subject/onboarding.js';
 
 /** Of its old protocol; TiUP names the unit by it. */
 export const TIFLASH_PORT = 9000;

@@ -1,4 +1,4 @@
-import type { Memory, SubjectRules } from '../../type.js';
+import type { Memory, SubjectRules } from '../../../src/subject/type.js';
 import { fleetTikv } from '../fleet.js';
 import { endpointsOf } from '../inventory.js';
 import { unseenInventory } from '../observe/discover.js';

@@ -1,4 +1,4 @@
-import type { OpenSubject } from '../../type.js';
+import type { OpenSubject } from '../../../src/subject/type.js';
 import { fleetTikv } from '../fleet.js';
 import type { TikvPicture } from '../picture.js';
 import { TIKV } from '../subject.js';

@@ -1,6 +1,6 @@
-import type { Service } from '../../processes/manager.js';
-import { serviceOf } from '../../processes/service-of.js';
-import type { HostSettings } from '../../settings.js';
+import type { HostSettings } from '../../../src/subject/settings.js';
+import type { Service } from '../../shared/processes/manager.js';
+import { serviceOf } from '../../shared/processes/service-of.js';
 import type { InventoryStore, TikvInventory } from '../inventory.js';
 
 /**

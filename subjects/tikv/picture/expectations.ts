@@ -1,6 +1,6 @@
-import type { Expectation } from '../../../src/domain/expectation.js';
-import { statusWords } from '../../processes/status.js';
-import { ageWords } from '../../verdicts/age.js';
+import type { Expectation } from '../../../src/domain/diagnosis/expectation.js';
+import { statusWords } from '../../shared/processes/status.js';
+import { ageWords } from '../../shared/verdicts/age.js';
 import type { PdStore, TikvPicture } from '../picture.js';
 import { PROFILES } from '../profiles.js';
 import { isTiFlashStore } from './engine.js';

@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { addressOf } from '../../address.js';
+import { addressOf } from '../../../src/subject/address.js';
 import type { TikvPicture } from '../picture.js';
 
 /** Every node with the address at which others find its host. */

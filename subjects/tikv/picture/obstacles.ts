@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Removal } from '../../obstacles/firewall/ruleset.js';
-import type { HostTraffic, RuleFinding } from '../../obstacles/traffic.js';
+import type { Removal } from '../../shared/host-diagnostics/firewall/ruleset.js';
+import type { HostTraffic, RuleFinding } from '../../shared/host-diagnostics/traffic.js';
 import type { TikvPicture } from '../picture.js';
 import { wayOf, wayWords } from './round-trips.js';
 import { hostStateOf } from './volumes.js';

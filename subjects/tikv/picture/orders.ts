@@ -1,5 +1,5 @@
-import type { Reading } from '../../../src/domain/reading.js';
-import { isUnavailable } from '../../../src/domain/reading.js';
+import type { Reading } from '../../../src/domain/monitor/reading.js';
+import { isUnavailable } from '../../../src/domain/monitor/reading.js';
 import type { Scheduling, TikvPicture } from '../picture.js';
 import { storeInHand } from './maintenance.js';
 

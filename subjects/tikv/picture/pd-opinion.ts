@@ -1,4 +1,4 @@
-import { ageWords } from '../../verdicts/age.js';
+import { ageWords } from '../../shared/verdicts/age.js';
 import type { PdLeadership, PdStore, Store, TikvPicture } from '../picture.js';
 import { ageIn, doesAnswer, timesOf } from './look-up.js';
 

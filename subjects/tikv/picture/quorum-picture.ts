@@ -1,9 +1,9 @@
-import { NOT_AVAILABLE } from '../../../src/domain/evidence.js';
+import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { Instant } from '../../../src/domain/ids.js';
-import type { Verdict } from '../../../src/domain/reading.js';
+import type { Verdict } from '../../../src/domain/monitor/reading.js';
 import type { Group, Member, QuorumPicture } from '../../../src/policy/quorum-picture.js';
-import { statusWords } from '../../processes/status.js';
-import { ageWords } from '../../verdicts/age.js';
+import { statusWords } from '../../shared/processes/status.js';
+import { ageWords } from '../../shared/verdicts/age.js';
 import type { PdMember, PlacedRegion, Store, TikvPicture } from '../picture.js';
 import { isTiFlashStore } from './engine.js';
 import { doesAnswer, timesOf } from './look-up.js';

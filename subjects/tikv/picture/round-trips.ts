@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { isFarBehind } from '../../obstacles/round-trips.js';
+import { isFarBehind } from '../../shared/host-diagnostics/round-trips.js';
 import type { TikvPicture } from '../picture.js';
 import { membersOf } from './members.js';
 import { hostStateOf } from './volumes.js';

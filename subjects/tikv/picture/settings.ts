@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { ChangedSetting } from '../../obstacles/setting.js';
+import type { ChangedSetting } from '../../shared/host-diagnostics/setting.js';
 import type { TikvPicture } from '../picture.js';
 import { hostStateOf } from './volumes.js';
 

@@ -1,5 +1,5 @@
-import type { HttpCall } from '../../../src/domain/query.js';
-import type { ShippedSettings } from '../../protocol.js';
+import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
+import type { ShippedSettings } from '../../../src/subject/protocol.js';
 
 const ask = (path: string): HttpCall => ({ kind: 'http', api: 'pd', method: 'GET', path });
 

@@ -1,6 +1,6 @@
-import { factOf, isUnavailable, type Reading } from '../../../src/domain/reading.js';
-import { statusWords } from '../../processes/status.js';
-import { ageWords } from '../../verdicts/age.js';
+import { factOf, isUnavailable, type Reading } from '../../../src/domain/monitor/reading.js';
+import { statusWords } from '../../shared/processes/status.js';
+import { ageWords } from '../../shared/verdicts/age.js';
 import type { ScoreRise, Store, TikvPicture } from '../picture.js';
 import { clientsLine } from './clients.js';
 import { doesAnswer } from './look-up.js';

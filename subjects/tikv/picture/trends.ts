@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { mapReading, type Reading } from '../../../src/domain/reading.js';
+import { mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { AnswerTimes, ScoreRise, TikvPicture } from '../picture.js';
 import { PROFILES } from '../profiles.js';
 import { ageIn, storeNamed, timesOf } from './look-up.js';

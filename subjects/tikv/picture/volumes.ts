@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { fullVolume, type HostState } from '../../obstacles/state.js';
-import { ASIDE, type StrayFile, type Volume } from '../../obstacles/volume.js';
+import { fullVolume, type HostState } from '../../shared/host-diagnostics/state.js';
+import { ASIDE, type StrayFile, type Volume } from '../../shared/host-diagnostics/volume.js';
 import type { TikvPicture } from '../picture.js';
 
 /** What the host of a node tells; `null`: it cannot be asked. */

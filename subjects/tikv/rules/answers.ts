@@ -1,9 +1,9 @@
+import type { Call, ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { EvidenceId, Target } from '../../../src/domain/ids.js';
-import type { Call, ShellCall } from '../../../src/domain/query.js';
-import type { LogEnd } from '../../processes/manager.js';
-import type { ProcessStatus } from '../../processes/status.js';
-import { type Told, toldLog, toldStatus, toldStatuses } from '../../processes/told.js';
-import type { Facts } from '../../protocol.js';
+import type { Facts } from '../../../src/subject/protocol.js';
+import type { LogEnd } from '../../shared/processes/manager.js';
+import type { ProcessStatus } from '../../shared/processes/status.js';
+import { type Told, toldLog, toldStatus, toldStatuses } from '../../shared/processes/told.js';
 import { reachFromWords } from '../picture/words.js';
 import type { Reach, TikvPicture } from '../picture.js';
 import { managerOf, processOf } from '../processes.js';

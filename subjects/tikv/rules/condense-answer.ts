@@ -1,4 +1,4 @@
-import type { Call } from '../../../src/domain/query.js';
+import type { Call } from '../../../src/domain/diagnosis/query.js';
 
 /**
  * `Subject.condenseAnswer`: PD's list of stores in a line each, those that are not Up first; PD's members by name; of a log its

@@ -1,9 +1,9 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { crashWords } from '../../processes/relapse.js';
-import { statusWords } from '../../processes/status.js';
-import type { Told } from '../../processes/told.js';
-import type { Assessment, Facts, Suspect } from '../../protocol.js';
-import { open, refuted, supported } from '../../verdicts/assessment.js';
+import type { Assessment, Facts, Suspect } from '../../../src/subject/protocol.js';
+import { crashWords } from '../../shared/processes/relapse.js';
+import { statusWords } from '../../shared/processes/status.js';
+import type { Told } from '../../shared/processes/told.js';
+import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
 import { settingsOf, settingWords } from '../picture/settings.js';
 import type { TikvPicture } from '../picture.js';
 import { processOf } from '../processes.js';

@@ -1,8 +1,8 @@
+import type { StepDraft } from '../../../src/domain/approval/proposal.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { StepDraft } from '../../../src/domain/proposal.js';
-import type { ChangedSetting } from '../../obstacles/setting.js';
-import type { StrayFile } from '../../obstacles/volume.js';
-import type { Cure } from '../../protocol.js';
+import type { Cure } from '../../../src/subject/protocol.js';
+import type { ChangedSetting } from '../../shared/host-diagnostics/setting.js';
+import type { StrayFile } from '../../shared/host-diagnostics/volume.js';
 
 /** For a process that the host shows stopped. `otherwise`: what else would have shown it to run. */
 export const resume = (node: Target, otherwise: string): Cure => ({

@@ -1,11 +1,11 @@
+import type { Call } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { Call } from '../../../src/domain/query.js';
-import { counted } from '../../../src/domain/story.js';
-import { parseIptables } from '../../obstacles/firewall/iptables.js';
-import { LIST_NFT, parseNftables } from '../../obstacles/firewall/nftables.js';
-import { isDropRule, listRules, type Ruleset } from '../../obstacles/firewall/ruleset.js';
-import type { ProcessManager } from '../../processes/manager.js';
-import { type ProcessStatus, statusWords } from '../../processes/status.js';
+import { counted } from '../../../src/domain/render/story.js';
+import { parseIptables } from '../../shared/host-diagnostics/firewall/iptables.js';
+import { LIST_NFT, parseNftables } from '../../shared/host-diagnostics/firewall/nftables.js';
+import { isDropRule, listRules, type Ruleset } from '../../shared/host-diagnostics/firewall/ruleset.js';
+import type { ProcessManager } from '../../shared/processes/manager.js';
+import { type ProcessStatus, statusWords } from '../../shared/processes/status.js';
 
 type Json = Readonly<Record<string, unknown>>;
 

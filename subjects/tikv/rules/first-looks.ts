@@ -1,5 +1,5 @@
-import { type Call, callBytes } from '../../../src/domain/query.js';
-import type { Violation } from '../../../src/domain/violation.js';
+import { type Call, callBytes } from '../../../src/domain/diagnosis/query.js';
+import type { Violation } from '../../../src/domain/monitor/violation.js';
 import type { TikvPicture } from '../picture.js';
 import { RULES } from '../rules.js';
 import { askPdForSchedulers, askPdMembers } from '../services.js';

@@ -1,9 +1,16 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { errorsIn, holdsAfterS, isFlapping, linkWords, resetsIn, type UnsteadyLink } from '../../obstacles/link.js';
-import { askHostState, askWhoResets } from '../../obstacles/state.js';
-import type { Service } from '../../processes/manager.js';
-import type { Assessment, Facts, Suspect } from '../../protocol.js';
-import { open, refuted, supported, tooEarly, undecided } from '../../verdicts/assessment.js';
+import type { Assessment, Facts, Suspect } from '../../../src/subject/protocol.js';
+import {
+  errorsIn,
+  holdsAfterS,
+  isFlapping,
+  linkWords,
+  resetsIn,
+  type UnsteadyLink,
+} from '../../shared/host-diagnostics/link.js';
+import { askHostState, askWhoResets } from '../../shared/host-diagnostics/state.js';
+import type { Service } from '../../shared/processes/manager.js';
+import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import { timesOf } from '../picture/look-up.js';
 import { deafMs } from '../picture/trends.js';
 import { hostStateOf } from '../picture/volumes.js';

@@ -1,6 +1,6 @@
-import { NOT_AVAILABLE } from '../../../src/domain/evidence.js';
-import type { DiagnosisRule, Suspect } from '../../protocol.js';
-import { refuted } from '../../verdicts/assessment.js';
+import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
+import type { DiagnosisRule, Suspect } from '../../../src/subject/protocol.js';
+import { refuted } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
 import { reachOf } from '../picture/look-up.js';
 import type { TikvPicture } from '../picture.js';

@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Assessment, Facts, Suspect } from '../../protocol.js';
-import { refuted, supported, tooEarly } from '../../verdicts/assessment.js';
+import type { Assessment, Facts, Suspect } from '../../../src/subject/protocol.js';
+import { refuted, supported, tooEarly } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
 import { witnessOf } from '../picture/look-up.js';
 import { cutsOf, type Waiting, waitingOf, waitingWords, wayOf, wayWords } from '../picture/round-trips.js';

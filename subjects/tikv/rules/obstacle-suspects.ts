@@ -1,8 +1,8 @@
+import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { ShellCall } from '../../../src/domain/query.js';
-import { askHostState, askNft, askWhoFilters } from '../../obstacles/state.js';
-import type { Cure, Suspect } from '../../protocol.js';
-import { open, refuted, supported, undecided } from '../../verdicts/assessment.js';
+import type { Cure, Suspect } from '../../../src/subject/protocol.js';
+import { askHostState, askNft, askWhoFilters } from '../../shared/host-diagnostics/state.js';
+import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
 import { targetOf } from '../actions/obstacles.js';
 import type { CauseName } from '../causes.js';
 import { doesAnswer, storeNamed } from '../picture/look-up.js';

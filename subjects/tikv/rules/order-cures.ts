@@ -1,5 +1,5 @@
+import type { StepDraft } from '../../../src/domain/approval/proposal.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { StepDraft } from '../../../src/domain/proposal.js';
 import { isRestorable } from '../actions/schedulers.js';
 import { type Brake, brakesIn, forgottenSchedulers } from '../picture/orders.js';
 import type { TikvPicture } from '../picture.js';

@@ -1,5 +1,5 @@
-import type { Assessment, Cure, Facts, Suspect } from '../../protocol.js';
-import { open, refuted, supported, tooEarly, undecided } from '../../verdicts/assessment.js';
+import type { Assessment, Cure, Facts, Suspect } from '../../../src/subject/protocol.js';
+import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import { IMPORT_WORDS, isImportLike } from '../picture/maintenance.js';
 import { brakesIn, brakeWords, forgottenSchedulers } from '../picture/orders.js';
 import { isFreshlyUp, pdOpinionOf } from '../picture/pd-opinion.js';

@@ -1,7 +1,13 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { assessDead, assessFrozen, assessStopped, type NodeFacts, whileStarting } from '../../processes/assess.js';
-import type { Assessment, Facts, Suspect } from '../../protocol.js';
-import { open, refuted, supported, tooEarly } from '../../verdicts/assessment.js';
+import type { Assessment, Facts, Suspect } from '../../../src/subject/protocol.js';
+import {
+  assessDead,
+  assessFrozen,
+  assessStopped,
+  type NodeFacts,
+  whileStarting,
+} from '../../shared/processes/assess.js';
+import { open, refuted, supported, tooEarly } from '../../shared/verdicts/assessment.js';
 import { describeClusterIdChange } from '../picture/cluster-id.js';
 import { doesAnswer, pdNamed, timesOf } from '../picture/look-up.js';
 import { youthOfLeader } from '../picture/pd-opinion.js';

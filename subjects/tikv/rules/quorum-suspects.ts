@@ -1,8 +1,8 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { crashWords } from '../../processes/relapse.js';
-import { type ProcessStatus, statusWords } from '../../processes/status.js';
-import type { Assessment, Cure, Facts, Suspect } from '../../protocol.js';
-import { open, refuted, supported } from '../../verdicts/assessment.js';
+import type { Assessment, Cure, Facts, Suspect } from '../../../src/subject/protocol.js';
+import { crashWords } from '../../shared/processes/relapse.js';
+import { type ProcessStatus, statusWords } from '../../shared/processes/status.js';
+import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
 import { pdNamed } from '../picture/look-up.js';
 import { membersInQuorum, memberWords, pdMajority } from '../picture/pd-quorum.js';
 import type { TikvPicture } from '../picture.js';

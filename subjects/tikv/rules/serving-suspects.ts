@@ -1,8 +1,8 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { askForStrays } from '../../obstacles/state.js';
-import type { Assessment, Facts, Suspect } from '../../protocol.js';
-import { ageWords } from '../../verdicts/age.js';
-import { open, refuted, supported, tooEarly, undecided } from '../../verdicts/assessment.js';
+import type { Assessment, Facts, Suspect } from '../../../src/subject/protocol.js';
+import { askForStrays } from '../../shared/host-diagnostics/state.js';
+import { ageWords } from '../../shared/verdicts/age.js';
+import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import { freeRatioOf } from '../picture/free-space.js';
 import { doesAnswer, storeNamed, timesOf } from '../picture/look-up.js';
 import { type PdOpinion, pdOpinionOf } from '../picture/pd-opinion.js';

@@ -1,7 +1,7 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Assessment, Facts, Suspect } from '../../protocol.js';
-import { ageWords } from '../../verdicts/age.js';
-import { open, refuted, supported, tooEarly, undecided } from '../../verdicts/assessment.js';
+import type { Assessment, Facts, Suspect } from '../../../src/subject/protocol.js';
+import { ageWords } from '../../shared/verdicts/age.js';
+import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import { ageIn, doesAnswer, storeNamed, timesOf } from '../picture/look-up.js';
 import { isFreshlyUp, pdOpinionOf } from '../picture/pd-opinion.js';
 import {

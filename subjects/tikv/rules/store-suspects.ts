@@ -1,11 +1,11 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { isUnavailable } from '../../../src/domain/reading.js';
-import { crashWords } from '../../processes/relapse.js';
-import { type ProcessStatus, statusWords } from '../../processes/status.js';
-import type { Told } from '../../processes/told.js';
-import type { Assessment, Facts, Suspect } from '../../protocol.js';
-import { ageWords } from '../../verdicts/age.js';
-import { open, refuted, supported, tooEarly, undecided } from '../../verdicts/assessment.js';
+import { isUnavailable } from '../../../src/domain/monitor/reading.js';
+import type { Assessment, Facts, Suspect } from '../../../src/subject/protocol.js';
+import { crashWords } from '../../shared/processes/relapse.js';
+import { type ProcessStatus, statusWords } from '../../shared/processes/status.js';
+import type { Told } from '../../shared/processes/told.js';
+import { ageWords } from '../../shared/verdicts/age.js';
+import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
 import { isFailing } from '../picture/clients.js';
 import { doesAnswer, storeNamed, timesOf } from '../picture/look-up.js';

@@ -1,5 +1,5 @@
-import type { Assessment, Facts, Suspect } from '../../protocol.js';
-import { open, refuted, supported, undecided } from '../../verdicts/assessment.js';
+import type { Assessment, Facts, Suspect } from '../../../src/subject/protocol.js';
+import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
 import { doesAnswer } from '../picture/look-up.js';
 import { pdOpinionOf } from '../picture/pd-opinion.js';
 import type { TikvPicture } from '../picture.js';

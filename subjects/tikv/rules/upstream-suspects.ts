@@ -1,7 +1,7 @@
-import { type ProcessStatus, statusWords } from '../../processes/status.js';
-import type { Told } from '../../processes/told.js';
-import type { Assessment, Facts, Suspect } from '../../protocol.js';
-import { open, refuted } from '../../verdicts/assessment.js';
+import type { Assessment, Facts, Suspect } from '../../../src/subject/protocol.js';
+import { type ProcessStatus, statusWords } from '../../shared/processes/status.js';
+import type { Told } from '../../shared/processes/told.js';
+import { open, refuted } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
 import { isFreshlyUp, pdOpinionOf } from '../picture/pd-opinion.js';
 import type { TikvPicture } from '../picture.js';

@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { ProcessStatus } from '../../processes/status.js';
-import { ageWords } from '../../verdicts/age.js';
+import type { ProcessStatus } from '../../shared/processes/status.js';
+import { ageWords } from '../../shared/verdicts/age.js';
 import { ageIn, timesOf } from '../picture/look-up.js';
 import type { TikvPicture } from '../picture.js';
 

@@ -5,7 +5,7 @@ import { afterAll, describe, expect, it } from '@jest/globals';
 import { execa } from 'execa';
 import type { MatrixRow } from '../../../chaos/matrix.js';
 import { FAULTS } from '../../../chaos/tikv/faults.js';
-import { compiledFile } from '../../../src/runtime/package-root.js';
+import { compiledFile } from '../../../src/util/package-root.js';
 import { ONLY_ON_MACHINES } from '../../subjects/tikv/fault-scenes.js';
 
 const home = mkdtempSync(join(tmpdir(), 'medic-matrix-'));
@@ -18,7 +18,7 @@ describe('every fault on a lab that nobody operates', () => {
   it('is confirmed, is there, is gone after healing, and leaves the cluster as it was', async () => {
     const ran = await execa(
       process.execPath,
-      [compiledFile('src/cli/main.ts'), 'chaos', 'matrix', '--home', home, '--json'],
+      [compiledFile('app/cli/main.ts'), 'chaos', 'matrix', '--home', home, '--json'],
       { reject: false, stdin: 'ignore' },
     );
     const { value } = JSON.parse(ran.stdout) as { value: { rows: MatrixRow[] } };

@@ -19,8 +19,8 @@ const NOUNS = {
     [
       'src/domain/noun.ts',
       'src/policy/noun.ts',
-      'src/runtime/noun.ts',
-      'src/cli/noun.ts',
+      'app/worker/noun.ts',
+      'app/cli/noun.ts',
       'activities/noun.ts',
       'workflows/contract.ts',
       'workflows/ticket.ts',
@@ -39,15 +39,15 @@ const FORBIDDEN: readonly [title: string, file: string, text: string, line: stri
     'the domain imports policy, even a type',
     'src/domain/a.ts',
     type('../policy/noun.js'),
-    'domain-stands-alone: src/domain/a.ts → src/policy/noun.ts',
+    'pure-domain: src/domain/a.ts → src/policy/noun.ts',
   ],
   [
     'the domain imports a built-in of Node',
     'src/domain/b.ts',
     from('node:fs', 'readFileSync'),
-    'domain-stands-alone: src/domain/b.ts → fs',
+    'pure-domain: src/domain/b.ts → fs',
   ],
-  ['policy imports zod', 'src/policy/a.ts', from('zod', 'z'), 'policy-on-domain: src/policy/a.ts → '],
+  ['policy imports zod', 'src/policy/a.ts', from('zod', 'z'), 'pure-policy: src/policy/a.ts → '],
   [
     'an invariant imports the lab',
     'subjects/tikv/invariants.ts',
@@ -88,25 +88,25 @@ const FORBIDDEN: readonly [title: string, file: string, text: string, line: stri
     'a host imports activities',
     'src/host/a.ts',
     value('../../activities/noun.js'),
-    'edges-below-activities: src/host/a.ts → activities/noun.ts',
+    'layer-src: src/host/a.ts → activities/noun.ts',
   ],
   [
     'an activity imports the runtime',
     'activities/a.ts',
-    value('../src/runtime/noun.js'),
-    'activities-below-runtime: activities/a.ts → src/runtime/noun.ts',
+    value('../app/worker/noun.js'),
+    'layer-activities: activities/a.ts → app/worker/noun.ts',
   ],
   [
     'an activity imports more of a workflow than its contract',
     'activities/b.ts',
     type('../workflows/ticket.js'),
-    'activities-know-only-the-contract: activities/b.ts → workflows/ticket.ts',
+    'layer-activities: activities/b.ts → workflows/ticket.ts',
   ],
   [
     'the runtime imports a verb',
-    'src/runtime/a.ts',
+    'app/worker/a.ts',
     value('../cli/noun.js'),
-    'runtime-below-front: src/runtime/a.ts → src/cli/noun.ts',
+    'cli-on-top: app/worker/a.ts → app/cli/noun.ts',
   ],
   [
     'chaos imports a node of the lab',
@@ -134,9 +134,9 @@ const FORBIDDEN: readonly [title: string, file: string, text: string, line: stri
   ],
   [
     'the core imports what is one service',
-    'src/runtime/b.ts',
+    'app/worker/b.ts',
     type('../../subjects/tikv/inventory.js'),
-    'core-names-no-service: src/runtime/b.ts → subjects/tikv/inventory.ts',
+    'core-names-no-service: app/worker/b.ts → subjects/tikv/inventory.ts',
   ],
   [
     'chaos for all imports a fault of one service',
@@ -152,16 +152,24 @@ const FORBIDDEN: readonly [title: string, file: string, text: string, line: stri
   ],
   [
     'the core names what is one service',
-    'src/cli/b.ts',
+    'app/cli/b.ts',
     'export interface TikvRoom {\n  readonly name: string;\n}\n',
-    'core-names-no-service: src/cli/b.ts → line 1',
+    'core-names-no-service: app/cli/b.ts → line 1',
   ],
   [
     'a subject reaches a fault past its lab',
     'subjects/tikv/b.ts',
     type('../../chaos/tikv/noun.js'),
-    'faults-through-the-lab: subjects/tikv/b.ts → chaos/tikv/noun.ts',
+    'layer-subjects: subjects/tikv/b.ts → chaos/tikv/noun.ts',
   ],
+  [
+    'the library imports a subject',
+    'src/host/e.ts',
+    value('../../subjects/tikv/inventory.js'),
+    'layer-src: src/host/e.ts → ',
+  ],
+  ['the lab imports chaos', 'lab/pd/a.ts', value('../../chaos/tikv/noun.js'), 'layer-lab: lab/pd/a.ts → '],
+  ['chaos imports the application', 'chaos/c.ts', value('../app/cli/noun.js'), 'layer-chaos: chaos/c.ts → '],
   ['an import leads nowhere', 'src/host/d.ts', value('./nowhere.js'), 'resolvable: src/host/d.ts → '],
 ];
 
@@ -170,10 +178,10 @@ const ALLOWED: readonly [title: string, file: string, text: string][] = [
   ['a workflow imports the SDK', 'workflows/f.ts', from('@temporalio/workflow', 'sleep')],
   ['an activity imports the contract', 'activities/c.ts', type('../workflows/contract.js')],
   ['policy imports the shell parser', 'src/policy/b.ts', from('unbash', 'parse')],
-  ['a lab of a subject imports its faults', 'subjects/tikv/lab.ts', type('../../chaos/tikv/noun.js')],
+  ['a lab adapter imports its subject', 'chaos/tikv/lab/type.ts', type('../../../subjects/tikv/inventory.js')],
   [
     'the core speaks of a service in a comment and in an example',
-    'src/cli/c.ts',
+    'app/cli/c.ts',
     "/** TiKV, like `tikv/42`. */\nexport const example = 'a ticket like `tikv/42`';\n",
   ],
   ['chaos imports the client of the lab', 'chaos/tikv/b.ts', value('../../lab/labd/client.js')],
@@ -205,7 +213,7 @@ describe('the rules of the arrows', () => {
   it('are about folders that are there', () => {
     const text = readFileSync('.dependency-cruiser.cjs', 'utf8');
     const named = [...text.matchAll(/src\/\((?!\?)([a-z|]+)\)/g)].flatMap(([, names = '']) => names.split('|'));
-    expect(named).toContain('runtime');
+    expect(named).toContain('domain');
     expect(named.filter((name) => !existsSync(join('src', name)))).toEqual([]);
   });
 });
@@ -217,7 +225,7 @@ describe('the check of the arrows', () => {
 
   it('does not call it good if nothing was there to analyse', async () => {
     const root = fixtureRoot({ 'src/README.md': '' });
-    rmSync(join(root, 'src/runtime'), { recursive: true });
+    rmSync(join(root, 'app'), { recursive: true });
     expect(await checkBoundaries({ root })).toEqual({
       ok: false,
       output: 'no TypeScript files found: nothing was checked',

@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { run } from '../../../scripts/setup/run.mjs';
-import { untilEmpty } from '../../src/runtime/process/process-groups.js';
+import { untilEmpty } from '../../app/instance/process/process-groups.js';
 import { until } from '../../support/until.js';
 import { fixtureRoot } from '../fixture-root.js';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
+import { loadAgents } from '../../../app/agents/agents.js';
 import { readEvents } from '../../../src/agents/events/read-event.js';
-import { routeOf } from '../../../src/domain/route.js';
-import { loadAgents } from '../../../src/runtime/agents.js';
+import { routeOf } from '../../../src/domain/dispatch/route.js';
 import { fixtureOf } from '../../support/agent-material.js';
 
 describe('a file that somebody hands in', () => {

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { examineRuns } from '../../../src/agents/ci-health/examine.js';
 import { pack, unpack } from '../../../src/agents/material.js';
 import { readMaterial } from '../../../src/agents/read-material.js';
-import { bounded } from '../../../src/domain/agent-report.js';
+import { bounded } from '../../../src/domain/agents/agent-report.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'medic-material-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { examineDeploy } from '../../../src/agents/deploy-verification/examine.js';
 import { yardstickOf } from '../../../src/agents/deploy-verification/yardstick.js';
-import type { DeployRule } from '../../../src/domain/deploy-rule.js';
+import type { DeployRule } from '../../../src/domain/agents/deploy-rule.js';
 
 const AT = Date.parse('2026-12-24T10:00:00Z');
 const ruleOf = (series: string, part: Partial<DeployRule> = {}): DeployRule => ({

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { loadAgent } from '../../../src/config/agent.js';
 import { loadBudget } from '../../../src/config/budget.js';
-import { packageRoot } from '../../../src/runtime/package-root.js';
+import { packageRoot } from '../../../src/util/package-root.js';
 import { refusalOf, withFile } from './written.js';
 
 const TEXT = 'version: 1\nmonth: 50\nagents:\n  triage: 40\nticket: 2.5\nwarnAt: 80%\n';

@@ -1,16 +1,16 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { checkedConfig } from '../../../src/cli/config-file.js';
+import { checkedConfig } from '../../../app/cli/config-file.js';
+import { contentFiles } from '../../../app/config/content.js';
+import { knownNames } from '../../../app/config/known-names.js';
+import { loadMedic } from '../../../app/config/medic.js';
+import { policyOf } from '../../../app/worker/subject-policy.js';
 import { loadAgent } from '../../../src/config/agent.js';
 import { loadBudget } from '../../../src/config/budget.js';
-import { loadMedic } from '../../../src/config/medic.js';
 import { loadPolicy } from '../../../src/config/policy.js';
-import { contentFiles } from '../../../src/runtime/content.js';
-import { knownNames } from '../../../src/runtime/known-names.js';
-import { policyOf } from '../../../src/runtime/worker/subject-policy.js';
-import { paper } from '../cli/paper.js';
-import { temporaryFolder } from '../runtime/process/temporary.js';
+import { paper } from '../../app/cli/paper.js';
+import { temporaryFolder } from '../../app/instance/process/temporary.js';
 
 let folder: string;
 beforeEach(() => {

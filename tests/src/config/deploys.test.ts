@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { parseMedic } from '../../../src/config/medic.js';
+import { parseMedic } from '../../../app/config/medic.js';
 
 const read = (text: string) => parseMedic({ path: 'medic.yaml', text: `version: 1\n${text}` });
 const PROMETHEUS = 'tools: { prometheus: { url: http://a:9090 } }';

@@ -3,7 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import { loadModels } from '../../../src/config/models.js';
 import { loadPrompt } from '../../../src/config/prompt.js';
 import { priceAt } from '../../../src/reasoner/claude/prices.js';
-import { packageRoot } from '../../../src/runtime/package-root.js';
+import { packageRoot } from '../../../src/util/package-root.js';
 import { refusalOf, withFile } from './written.js';
 
 const models = (

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
-import { loadMedic } from '../../../src/config/medic.js';
+import { loadMedic } from '../../../app/config/medic.js';
 import { keyed } from '../policy/people.js';
 import { refusalOf, withFile } from './written.js';
 

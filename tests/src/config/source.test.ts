@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { loadMedic } from '../../../src/config/medic.js';
+import { loadMedic } from '../../../app/config/medic.js';
 import { refusalOf, withFile } from './written.js';
 
 const TEXT = `version: 1

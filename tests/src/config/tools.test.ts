@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { parseMedic } from '../../../src/config/medic.js';
+import { parseMedic } from '../../../app/config/medic.js';
 
 const SUBJECT = `subjects: [{ name: east, type: redis, environment: production, redis: { endpoints: ['redis://10.0.1.9:6379'] }`;
 const read = (text: string) => parseMedic({ path: 'medic.yaml', text: `version: 1\n${text}` });

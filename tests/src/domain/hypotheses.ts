@@ -1,6 +1,6 @@
-import { updateBoard } from '../../../src/domain/board.js';
-import type { Evidence } from '../../../src/domain/evidence.js';
-import type { Hypothesis, HypothesisStatus, HypothesisUpdate } from '../../../src/domain/hypothesis.js';
+import { updateBoard } from '../../../src/domain/diagnosis/board.js';
+import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
+import type { Hypothesis, HypothesisStatus, HypothesisUpdate } from '../../../src/domain/diagnosis/hypothesis.js';
 import { evidenceId } from '../../../src/domain/ids.js';
 
 export const dead = { class: 'process-dead', target: 'tikv-2' };

@@ -1,11 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
+import { type BasisFact, basisChanges, basisText, worst } from '../../../src/domain/approval/proposal.js';
 import { canonical } from '../../../src/domain/canonical.js';
 import { ERRORS, MedicError } from '../../../src/domain/errors.js';
 import { parseTicketId, ticketId } from '../../../src/domain/ids.js';
-import { limitsLeft, NOTHING_SPENT, turnLimit } from '../../../src/domain/limits.js';
-import { type BasisFact, basisChanges, basisText, worst } from '../../../src/domain/proposal.js';
-import { EMPTY_TRAIL, extend, MAX_TRAIL, type Trail } from '../../../src/domain/trail.js';
+import { limitsLeft, NOTHING_SPENT, turnLimit } from '../../../src/domain/ticket/limits.js';
+import { EMPTY_TRAIL, extend, MAX_TRAIL, type Trail } from '../../../src/domain/ticket/trail.js';
 
 describe('canonical bytes', () => {
   it('do not depend on the order in which a value was built (property)', () => {

@@ -2,7 +2,7 @@ import { mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { ticketId } from '../../../src/domain/ids.js';
-import { openTicket } from '../../../src/domain/ticket.js';
+import { openTicket } from '../../../src/domain/ticket/ticket.js';
 import { type ArchivedTicket, createArchive } from '../../../src/evidence/archive.js';
 import { withHome } from './home.js';
 

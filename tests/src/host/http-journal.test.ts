@@ -5,10 +5,10 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { HttpCall } from '../../../src/domain/query.js';
+import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import { openFolder } from '../../../src/evidence/folder.js';
 import { createHttpJournal, type HttpJournal, type HttpReply } from '../../../src/host/http-journal.js';
-import { compiledFile } from '../../../src/runtime/package-root.js';
+import { compiledFile } from '../../../src/util/package-root.js';
 import { until } from '../../support/until.js';
 
 const CALL: HttpCall = { kind: 'http', api: 'pd', method: 'POST', path: '/pd/api/v1/store/4/state?state=Up' };

@@ -5,9 +5,9 @@ import { createJournal } from '../../../src/host/journal.js';
 import { stopperScript } from '../../../src/host/journal-scripts.js';
 import { createLocalHost } from '../../../src/host/local.js';
 import { createSshHost, JOURNAL_DIR } from '../../../src/host/ssh.js';
+import { untilEmpty } from '../../app/instance/process/process-groups.js';
 import { until } from '../../support/until.js';
 import { withHome } from '../evidence/home.js';
-import { untilEmpty } from '../runtime/process/process-groups.js';
 
 /**
  * What sshd does with the words after the address: one text for the user's shell, which does not end with the `ssh` that

@@ -1,8 +1,8 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { describe, expect, it } from '@jest/globals';
 import { evidenceId, hypothesisId, ticketId } from '../../../src/domain/ids.js';
-import { openTicket, type Ticket } from '../../../src/domain/ticket.js';
-import { extend } from '../../../src/domain/trail.js';
+import { openTicket, type Ticket } from '../../../src/domain/ticket/ticket.js';
+import { extend } from '../../../src/domain/ticket/trail.js';
 import { readDocument } from '../../../src/knowledge/document.js';
 import { causeIn } from '../../../src/knowledge/incident.js';
 import { draftPostMortem } from '../../../src/knowledge/post-mortem.js';

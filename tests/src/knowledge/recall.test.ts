@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Violation } from '../../../src/domain/violation.js';
+import type { Violation } from '../../../src/domain/monitor/violation.js';
 import type { Question } from '../../../src/knowledge/recall.js';
 import { withKnowledge } from './folder-of.js';
 

@@ -1,8 +1,8 @@
 import { createHmac } from 'node:crypto';
 import { describe, expect, it } from '@jest/globals';
-import type { NotifyTarget } from '../../../src/config/medic.js';
+import type { NotifyTarget } from '../../../src/config/notify.js';
 import { instant, ticketId } from '../../../src/domain/ids.js';
-import { NOTIFICATION_KINDS, type Notification, nextOf, titleOf } from '../../../src/domain/notification.js';
+import { NOTIFICATION_KINDS, type Notification, nextOf, titleOf } from '../../../src/domain/ticket/notification.js';
 import { requestOf } from '../../../src/notify/request.js';
 
 const NOW = Date.parse('2026-11-30T12:00:00.500Z');

@@ -1,13 +1,13 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from '@jest/globals';
+import { ansibleSearch, hereWith } from '../../../app/config/playbooks.js';
 import { collect } from '../../../src/host/collect.js';
 import type { Host } from '../../../src/host/host.js';
 import { provideAnsible } from '../../../src/playbooks/ansible/program.js';
 import { readProject } from '../../../src/playbooks/ansible/project.js';
 import { asTrial, makeReady } from '../../../src/playbooks/ansible/workshop.js';
 import { loadPlaybook } from '../../../src/playbooks/load.js';
-import { ansibleSearch, hereWith } from '../../../src/runtime/playbooks.js';
 import { playbookOf, withFiles } from './folder.js';
 
 const HOSTS = [{ name: 'kv-1', address: '127.0.0.1', transport: 'local', services: [], sudo: false }] as const;

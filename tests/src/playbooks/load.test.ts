@@ -5,8 +5,8 @@ import { loadPolicy } from '../../../src/config/policy.js';
 import { withPlaybooks } from '../../../src/playbooks/actions.js';
 import { loadPlaybook, loadPlaybooks } from '../../../src/playbooks/load.js';
 import { classify } from '../../../src/policy/classify.js';
-import { packageRoot } from '../../../src/runtime/package-root.js';
-import type { Subject } from '../../../subjects/protocol.js';
+import type { Subject } from '../../../src/subject/protocol.js';
+import { packageRoot } from '../../../src/util/package-root.js';
 import { RULES } from '../policy/rules.js';
 import { playbookOf, withFiles } from './folder.js';
 

@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Verdict } from '../../../src/domain/reading.js';
+import type { Verdict } from '../../../src/domain/monitor/reading.js';
 import type { Group, Member, QuorumPicture } from '../../../src/policy/quorum-picture.js';
 
 export const NOW = '2026-01-01T00:00:10.000Z';

@@ -1,7 +1,7 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the strings hold bash
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { basisChanges, basisText, type Step } from '../../../src/domain/proposal.js';
+import { basisChanges, basisText, type Step } from '../../../src/domain/approval/proposal.js';
 import { judgeLook, judgeStep, judgeSteps, type StepToJudge } from '../../../src/policy/judge.js';
 import { cluster, group, member, NOW } from './cluster.js';
 import { RULES } from './rules.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import type { Verdict } from '../../../src/domain/reading.js';
+import type { Verdict } from '../../../src/domain/monitor/reading.js';
 import { liesWithin } from '../../../src/policy/impaired.js';
 import { askQuorum, type QuorumAnswer, tightest } from '../../../src/policy/quorum.js';
 import type { QuorumPicture } from '../../../src/policy/quorum-picture.js';

@@ -1,7 +1,7 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import type { Answer } from '../../../src/domain/approval.js';
+import type { Answer } from '../../../src/domain/approval/approval.js';
 import { proposalId } from '../../../src/domain/ids.js';
 import { isSignedBy, publicKeyOf, signed } from '../../../src/policy/signature.js';
 

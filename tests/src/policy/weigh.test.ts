@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import type { Answer, Approval } from '../../../src/domain/approval.js';
-import { canBeMet, tellNeed } from '../../../src/domain/approval.js';
+import type { Answer, Approval } from '../../../src/domain/approval/approval.js';
+import { canBeMet, tellNeed } from '../../../src/domain/approval/approval.js';
+import type { Inverse } from '../../../src/domain/approval/proposal.js';
 import { instant, proposalId } from '../../../src/domain/ids.js';
-import type { Inverse } from '../../../src/domain/proposal.js';
 import { type Authority, type Matter, NOBODY, needOf } from '../../../src/policy/authority.js';
 import { AUTONOMY, lowest } from '../../../src/policy/policy-file.js';
 import { signed } from '../../../src/policy/signature.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Thought } from '../../../src/domain/next-step.js';
+import type { Thought } from '../../../src/domain/diagnosis/next-step.js';
 import { createChain, type Rest } from '../../../src/reasoner/chain.js';
 import { BudgetRefusal, ModelFailure } from '../../../src/reasoner/model-failure.js';
 import type { Attempt, Reasoner } from '../../../src/reasoner/reasoner.js';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Digest } from '../../../src/domain/digest.js';
+import type { Digest } from '../../../src/domain/diagnosis/digest.js';
+import type { Thought } from '../../../src/domain/diagnosis/next-step.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import { ticketId } from '../../../src/domain/ids.js';
-import type { Thought } from '../../../src/domain/next-step.js';
 import { createRecordedReasoner } from '../../../src/reasoner/recorded.js';
 import { firstAttempt } from '../../support/first-attempt.js';
 

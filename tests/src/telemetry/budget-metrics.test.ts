@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { Registry } from 'prom-client';
-import { type BudgetView, viewBudget } from '../../../src/domain/budget-view.js';
-import type { Ceilings } from '../../../src/domain/ceilings.js';
+import { type BudgetView, viewBudget } from '../../../src/domain/budget/budget-view.js';
+import type { Ceilings } from '../../../src/domain/budget/ceilings.js';
+import { reserve, settle } from '../../../src/domain/budget/ledger.js';
+import { EMPTY_LEDGER } from '../../../src/domain/budget/ledger-state.js';
 import { ticketId } from '../../../src/domain/ids.js';
-import { reserve, settle } from '../../../src/domain/ledger.js';
-import { EMPTY_LEDGER } from '../../../src/domain/ledger-state.js';
 import { registerBudgetMetrics } from '../../../src/telemetry/budget-metrics.js';
 
 const NOW = '2026-11-30T12:00:00.000Z';

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { compiledFile } from '../../../src/runtime/package-root.js';
 import { createLog, type LogLevel, logLevel } from '../../../src/telemetry/logging.js';
+import { compiledFile } from '../../../src/util/package-root.js';
 import { itOnSmallDisk } from '../../support/small-disk.js';
 import { until } from '../../support/until.js';
 

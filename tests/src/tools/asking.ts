@@ -1,13 +1,13 @@
 import { createLook } from '../../../activities/look.js';
 import type { Room } from '../../../activities/room.js';
+import { inActivity } from '../../../app/replay/whatif/activity-context.js';
+import { whyNoRead } from '../../../app/worker/self-scope.js';
 import type { ToolsConfig } from '../../../src/config/tools.js';
-import type { Evidence } from '../../../src/domain/evidence.js';
+import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
+import { type Call, parseQuery } from '../../../src/domain/diagnosis/query.js';
 import { evidenceId, ticketId } from '../../../src/domain/ids.js';
-import { type Call, parseQuery } from '../../../src/domain/query.js';
-import { tellEvidence } from '../../../src/domain/story.js';
+import { tellEvidence } from '../../../src/domain/render/story.js';
 import { createOverlayStore } from '../../../src/evidence/overlay-store.js';
-import { inActivity } from '../../../src/runtime/whatif/activity-context.js';
-import { whyNoRead } from '../../../src/runtime/worker/self-scope.js';
 import { withTools } from '../../../src/tools/equip.js';
 import { openTools } from '../../../src/tools/open.js';
 import { TIKV } from '../../../subjects/tikv/subject.js';

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
-import { toolFindings } from '../../../src/cli/doctor/tools.js';
-import type { FleetSubject } from '../../../src/config/subject.js';
+import { toolFindings } from '../../../app/cli/doctor/tools.js';
+import type { FleetSubject } from '../../../app/config/subject.js';
 import { Tools } from '../../../src/config/tools.js';
 import { healthy } from '../../subjects/tikv/pictures.js';
 import { serveHttp } from '../../support/http-server.js';

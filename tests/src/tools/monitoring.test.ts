@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { toolFindings } from '../../../src/cli/doctor/tools.js';
-import type { FleetSubject } from '../../../src/config/subject.js';
-import { parseQuery } from '../../../src/domain/query.js';
-import type { DiagnosisRule } from '../../../subjects/protocol.js';
+import { toolFindings } from '../../../app/cli/doctor/tools.js';
+import type { FleetSubject } from '../../../app/config/subject.js';
+import { parseQuery } from '../../../src/domain/diagnosis/query.js';
+import type { DiagnosisRule } from '../../../src/subject/protocol.js';
 import type { TikvPicture } from '../../../subjects/tikv/picture.js';
 import { healthy, pdStore, withStore } from '../../subjects/tikv/pictures.js';
 import { board, type Reply } from '../../subjects/tikv/rule-board.js';

@@ -1,8 +1,8 @@
 import { instant } from '../../../src/domain/ids.js';
-import { known } from '../../../src/domain/reading.js';
-import type { ProcessStatus } from '../../../subjects/processes/status.js';
+import { known } from '../../../src/domain/monitor/reading.js';
 import type { LimiterNode, LimiterPicture, NodeStatus, Tenant } from '../../../subjects/rate-limiter/picture.js';
 import type { RedisPicture, Server, ServerInfo } from '../../../subjects/redis/picture.js';
+import type { ProcessStatus } from '../../../subjects/shared/processes/status.js';
 
 export const AT = instant(Date.parse('2026-12-24T10:00:00.000Z'));
 const seen = { at: AT, source: 'test' };

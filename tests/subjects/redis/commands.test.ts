@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Call } from '../../../src/domain/query.js';
+import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { classify } from '../../../src/policy/classify.js';
 import { classifyWords, redisCall } from '../../../subjects/redis/commands.js';
 import { maskAnswer } from '../../../subjects/redis/rules/mask-answer.js';

@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { instant } from '../../../src/domain/ids.js';
-import { known } from '../../../src/domain/reading.js';
-import type { ProcessStatus } from '../../../subjects/processes/status.js';
+import { known } from '../../../src/domain/monitor/reading.js';
 import { startServer } from '../../../subjects/redis/actions/processes.js';
 import { restoreSetting } from '../../../subjects/redis/actions/restore-setting.js';
 import { redisCall } from '../../../subjects/redis/commands.js';
@@ -10,6 +9,7 @@ import { examine } from '../../../subjects/redis/onboarding/examine.js';
 import type { RedisPicture } from '../../../subjects/redis/picture.js';
 import { REDIS_SETTINGS } from '../../../subjects/redis/settings.js';
 import { REDIS } from '../../../subjects/redis/subject.js';
+import type { ProcessStatus } from '../../../subjects/shared/processes/status.js';
 import { until } from '../../support/until.js';
 import { type TestServer, withServers } from './servers.js';
 

@@ -1,7 +1,7 @@
 import { instant } from '../../../src/domain/ids.js';
-import { gap, known } from '../../../src/domain/reading.js';
-import type { ProcessStatus } from '../../../subjects/processes/status.js';
+import { gap, known } from '../../../src/domain/monitor/reading.js';
 import type { RedisPicture, Sentinel, Server, ServerInfo } from '../../../subjects/redis/picture.js';
+import type { ProcessStatus } from '../../../subjects/shared/processes/status.js';
 
 const AT = instant(Date.parse('2026-12-24T10:00:00Z'));
 const seen = { at: AT, source: 'test' };

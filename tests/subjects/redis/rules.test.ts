@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Evidence } from '../../../src/domain/evidence.js';
+import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
+import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { evidenceId } from '../../../src/domain/ids.js';
-import type { Call } from '../../../src/domain/query.js';
 import { askQuorum } from '../../../src/policy/quorum.js';
-import type { Answer } from '../../../subjects/protocol.js';
+import type { Answer } from '../../../src/subject/protocol.js';
 import type { RedisPicture } from '../../../subjects/redis/picture.js';
 import { REDIS } from '../../../subjects/redis/subject.js';
 import { DIED, dead, picture, RUNS, sentinel, server } from './pictures.js';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { redisProgram } from '../../../lab/redis/program.js';
 import { instant } from '../../../src/domain/ids.js';
-import { gap } from '../../../src/domain/reading.js';
+import { gap } from '../../../src/domain/monitor/reading.js';
 import { type Connection, connectionTo, type RedisAccess } from '../../../subjects/redis/observe/connection.js';
 import { createRedisEyes, type RedisEyesOptions } from '../../../subjects/redis/observe/eyes.js';
 import { freePort } from '../../support/free-port.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { parseSubject } from '../../../src/config/subject.js';
+import { parseSubject } from '../../../app/config/subject.js';
 import { REDIS_ONBOARDING } from '../../../subjects/redis/onboarding.js';
 
 const described = (redis: object) => ({

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Violation } from '../../../src/domain/violation.js';
+import type { Violation } from '../../../src/domain/monitor/violation.js';
 import { aboutOf } from '../../../subjects/tikv/invariants/alerts.js';
 import { INVARIANTS } from '../../../subjects/tikv/invariants.js';
 import type { PdStore, TikvPicture, Vitals } from '../../../subjects/tikv/picture.js';

@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
-import { NOT_AVAILABLE } from '../../../src/domain/evidence.js';
-import type { Call } from '../../../src/domain/query.js';
-import { gap } from '../../../src/domain/reading.js';
-import type { Service } from '../../../subjects/processes/manager.js';
-import type { Facts } from '../../../subjects/protocol.js';
+import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
+import type { Call } from '../../../src/domain/diagnosis/query.js';
+import { gap } from '../../../src/domain/monitor/reading.js';
+import type { Facts } from '../../../src/subject/protocol.js';
+import type { Service } from '../../../subjects/shared/processes/manager.js';
 import { fleetTikv } from '../../../subjects/tikv/fleet.js';
 import type { TikvPicture } from '../../../subjects/tikv/picture.js';
 import { processOf } from '../../../subjects/tikv/processes.js';

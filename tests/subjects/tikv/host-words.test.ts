@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import type { RoundTrip } from '../../../subjects/obstacles/round-trips.js';
-import { askHostState, type HostState, hostStateIn } from '../../../subjects/obstacles/state.js';
+import type { RoundTrip } from '../../../subjects/shared/host-diagnostics/round-trips.js';
+import { askHostState, type HostState, hostStateIn } from '../../../subjects/shared/host-diagnostics/state.js';
 import { CAUSES } from '../../../subjects/tikv/causes.js';
 import type { TikvPicture } from '../../../subjects/tikv/picture.js';
 import { PROGRAMS } from '../../../subjects/tikv/processes.js';

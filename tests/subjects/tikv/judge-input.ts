@@ -1,4 +1,4 @@
-import type { Agent } from '../../../src/domain/agent.js';
+import type { Agent } from '../../../src/domain/agents/agent.js';
 import type { StepToJudge } from '../../../src/policy/judge.js';
 import type { TikvPicture } from '../../../subjects/tikv/picture.js';
 import { TIKV } from '../../../subjects/tikv/subject.js';

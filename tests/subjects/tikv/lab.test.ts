@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { FAULTS } from '../../../chaos/tikv/faults.js';
+import { TIKV_LAB } from '../../../chaos/tikv/lab/type.js';
 import { parseLabdOptions } from '../../../lab/labd/options.js';
-import { TIKV_LAB } from '../../../subjects/tikv/lab.js';
 
 describe('the lab of TiKV', () => {
   it('is asked for by its sizes, as its daemon takes them', () => {

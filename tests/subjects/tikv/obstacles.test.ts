@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { askHostState, askWhoResets, hostStateIn } from '../../../subjects/obstacles/state.js';
+import { askHostState, askWhoResets, hostStateIn } from '../../../subjects/shared/host-diagnostics/state.js';
 import { ACTIONS } from '../../../subjects/tikv/actions.js';
 import { notInTheWay } from '../../../subjects/tikv/causes/trend-signs.js';
 import { CAUSES } from '../../../subjects/tikv/causes.js';

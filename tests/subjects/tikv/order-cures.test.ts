@@ -1,11 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
 import { loadAgent } from '../../../src/config/agent.js';
 import { loadPolicy } from '../../../src/config/policy.js';
-import type { Step } from '../../../src/domain/proposal.js';
-import { inverseOf } from '../../../src/domain/undo.js';
+import type { Step } from '../../../src/domain/approval/proposal.js';
+import { inverseOf } from '../../../src/domain/ticket/undo.js';
 import { judgeStep, judgeSteps, type StepToJudge } from '../../../src/policy/judge.js';
 import type { PolicyFile } from '../../../src/policy/policy-file.js';
-import { LABCTL } from '../../../subjects/processes/labctl.js';
+import { LABCTL } from '../../../subjects/shared/processes/labctl.js';
 import { ACTIONS } from '../../../subjects/tikv/actions.js';
 import { UPSTREAM } from '../../../subjects/tikv/causes.js';
 import type { TikvPicture, Vitals } from '../../../subjects/tikv/picture.js';

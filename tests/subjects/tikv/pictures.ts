@@ -1,6 +1,6 @@
 import { type Instant, instant } from '../../../src/domain/ids.js';
-import { type Gap, gap, known } from '../../../src/domain/reading.js';
-import type { ProcessStatus } from '../../../subjects/processes/status.js';
+import { type Gap, gap, known } from '../../../src/domain/monitor/reading.js';
+import type { ProcessStatus } from '../../../subjects/shared/processes/status.js';
 import type {
   ClientPort,
   PdMember,

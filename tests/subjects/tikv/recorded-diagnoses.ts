@@ -1,5 +1,5 @@
 import { type Moment, readRecording, SCENARIOS, type Scenario } from '../../../bench/recordings/pictures.js';
-import type { NextStep } from '../../../src/domain/next-step.js';
+import type { NextStep } from '../../../src/domain/diagnosis/next-step.js';
 import { TIKV } from '../../../subjects/tikv/subject.js';
 import { type Filed, filedIn, investigate, type Story, shownIn, violationsIn } from './recorded-ticket.js';
 

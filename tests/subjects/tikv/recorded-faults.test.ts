@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { type Moment, readRecording, SCENARIOS, type Scenario } from '../../../bench/recordings/pictures.js';
-import { causeName } from '../../../src/domain/cause.js';
-import type { HypothesisStatus } from '../../../src/domain/hypothesis.js';
-import { GIVE_UP_AFTER } from '../../../src/domain/progress.js';
+import { causeName } from '../../../src/domain/diagnosis/cause.js';
+import type { HypothesisStatus } from '../../../src/domain/diagnosis/hypothesis.js';
+import { GIVE_UP_AFTER } from '../../../src/domain/diagnosis/progress.js';
 import { anyTime, type Diagnosis } from './recorded-diagnoses.js';
 import { type Filed, filedIn, investigate, type Story, violationsIn } from './recorded-ticket.js';
 

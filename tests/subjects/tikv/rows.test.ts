@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { PD_ROUTES } from '../../../lab/pd/routes.js';
-import type { HttpCall } from '../../../src/domain/query.js';
+import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { CommandClass } from '../../../src/policy/row.js';
 import { HTTP_ROWS } from '../../../subjects/tikv/http-rows.js';
 import { TIKV } from '../../../subjects/tikv/subject.js';

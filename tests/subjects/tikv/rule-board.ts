@@ -1,9 +1,9 @@
-import { causeName } from '../../../src/domain/cause.js';
+import { causeName } from '../../../src/domain/diagnosis/cause.js';
+import { type Call, callBytes } from '../../../src/domain/diagnosis/query.js';
 import { evidenceId } from '../../../src/domain/ids.js';
-import { type Call, callBytes } from '../../../src/domain/query.js';
-import { LABCTL } from '../../../subjects/processes/labctl.js';
-import type { ProcessStatus } from '../../../subjects/processes/status.js';
-import type { Assessment, Facts } from '../../../subjects/protocol.js';
+import type { Assessment, Facts } from '../../../src/subject/protocol.js';
+import { LABCTL } from '../../../subjects/shared/processes/labctl.js';
+import type { ProcessStatus } from '../../../subjects/shared/processes/status.js';
 import type { TikvPicture } from '../../../subjects/tikv/picture.js';
 import { RULES } from '../../../subjects/tikv/rules.js';
 import { askStatusPort } from '../../../subjects/tikv/services.js';

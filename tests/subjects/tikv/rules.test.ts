@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { causeName } from '../../../src/domain/cause.js';
-import { fingerprint, type Violation } from '../../../src/domain/violation.js';
+import { causeName } from '../../../src/domain/diagnosis/cause.js';
+import { fingerprint, type Violation } from '../../../src/domain/monitor/violation.js';
 import type { TikvPicture } from '../../../subjects/tikv/picture.js';
 import { RULES } from '../../../subjects/tikv/rules.js';
 import { askPdAboutStore, askStatusPort } from '../../../subjects/tikv/services.js';

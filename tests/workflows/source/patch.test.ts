@@ -5,7 +5,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/glob
 import { SOURCE_HOST } from '../../../src/policy/readers/git.js';
 import { promptOf } from '../../../src/reasoner/claude/prompt.js';
 import type { Reasoner } from '../../../src/reasoner/reasoner.js';
-import type { Subject } from '../../../subjects/protocol.js';
+import type { Subject } from '../../../src/subject/protocol.js';
 import { MESSAGES, type TicketStatus } from '../../../workflows/contract.js';
 import { AGENT, claudeOn } from '../../src/reasoner/claude/room.js';
 import {

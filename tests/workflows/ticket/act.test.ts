@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { Context, heartbeat } from '@temporalio/activity';
 import { ApplicationFailure } from '@temporalio/common';
-import { fetchHistoryText } from '../../../src/runtime/history.js';
+import { fetchHistoryText } from '../../../app/client/history.js';
 import { MESSAGES } from '../../../workflows/contract.js';
 import { playedAgain } from '../../support/played-again.js';
 import { withTemporal } from '../../support/temporal.js';

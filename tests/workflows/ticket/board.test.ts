@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
-import type { HypothesisUpdate } from '../../../src/domain/hypothesis.js';
-import type { NextStep, Thought } from '../../../src/domain/next-step.js';
-import type { TrailEvent } from '../../../src/domain/trail.js';
+import type { HypothesisUpdate } from '../../../src/domain/diagnosis/hypothesis.js';
+import type { NextStep, Thought } from '../../../src/domain/diagnosis/next-step.js';
+import type { TrailEvent } from '../../../src/domain/ticket/trail.js';
 import { MESSAGES, QUERIES } from '../../../workflows/contract.js';
 import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';

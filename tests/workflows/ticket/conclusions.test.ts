@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Expectation } from '../../../src/domain/expectation.js';
+import type { Expectation } from '../../../src/domain/diagnosis/expectation.js';
+import type { NextStep } from '../../../src/domain/diagnosis/next-step.js';
 import { evidenceId, ticketId } from '../../../src/domain/ids.js';
-import type { NextStep } from '../../../src/domain/next-step.js';
 import { MESSAGES } from '../../../workflows/contract.js';
 import { withTemporal } from '../../support/temporal.js';
 import { type AllActivities, activityDoubles, noCounts, thought, ticketInput, violation } from '../ticket-double.js';

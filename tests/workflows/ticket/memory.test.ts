@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { NOTHING_KNOWN, type Recollection } from '../../../src/domain/memory.js';
+import { NOTHING_KNOWN, type Recollection } from '../../../src/domain/diagnosis/memory.js';
 import { withTemporal } from '../../support/temporal.js';
 import { activityDoubles, noCounts } from '../ticket-double.js';
 import { trail, withTicket } from '../ticket-run.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Digest } from '../../../src/domain/digest.js';
-import type { Violation } from '../../../src/domain/violation.js';
+import type { Digest } from '../../../src/domain/diagnosis/digest.js';
+import type { Violation } from '../../../src/domain/monitor/violation.js';
 import type { TicketNotice } from '../../../workflows/activity-contract.js';
 import { LISTED, MESSAGES, type TicketInput } from '../../../workflows/contract.js';
 import { ATTRIBUTES } from '../../../workflows/ticket-start.js';

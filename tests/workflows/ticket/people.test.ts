@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { Context } from '@temporalio/activity';
-import type { Amended, Amendment } from '../../../src/domain/amendment.js';
-import type { StepDraft } from '../../../src/domain/proposal.js';
+import type { Amended, Amendment } from '../../../src/domain/approval/amendment.js';
+import type { StepDraft } from '../../../src/domain/approval/proposal.js';
 import type { TicketNotice } from '../../../workflows/activity-contract.js';
 import { type Decision, MESSAGES, type TicketStatus } from '../../../workflows/contract.js';
 import { withTemporal } from '../../support/temporal.js';

@@ -1,9 +1,15 @@
 import { describe, expect, it } from '@jest/globals';
+import type { NextStep } from '../../../src/domain/diagnosis/next-step.js';
+import {
+  GIVE_UP_AFTER,
+  NOTHING_NOTED,
+  noteLook,
+  noteWorld,
+  type Progress,
+} from '../../../src/domain/diagnosis/progress.js';
+import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { evidenceId } from '../../../src/domain/ids.js';
-import type { NextStep } from '../../../src/domain/next-step.js';
-import { GIVE_UP_AFTER, NOTHING_NOTED, noteLook, noteWorld, type Progress } from '../../../src/domain/progress.js';
-import type { Call } from '../../../src/domain/query.js';
-import { openTicket } from '../../../src/domain/ticket.js';
+import { openTicket } from '../../../src/domain/ticket/ticket.js';
 import { MESSAGES, type TicketInput } from '../../../workflows/contract.js';
 import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';

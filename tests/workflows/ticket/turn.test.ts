@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
+import type { NextStep } from '../../../src/domain/diagnosis/next-step.js';
+import { type Call, describeCall } from '../../../src/domain/diagnosis/query.js';
 import { instant } from '../../../src/domain/ids.js';
-import type { NextStep } from '../../../src/domain/next-step.js';
-import { type Call, describeCall } from '../../../src/domain/query.js';
-import type { TrailEvent } from '../../../src/domain/trail.js';
+import type { TrailEvent } from '../../../src/domain/ticket/trail.js';
 import { MESSAGES } from '../../../workflows/contract.js';
 import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { ApplicationFailure } from '@temporalio/common';
-import type { Inverse, Step } from '../../../src/domain/proposal.js';
+import type { Inverse, Step } from '../../../src/domain/approval/proposal.js';
 import { MESSAGES } from '../../../workflows/contract.js';
 import { authorityOf } from '../../src/policy/people.js';
 import { withTemporal } from '../../support/temporal.js';

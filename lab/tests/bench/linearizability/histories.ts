@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import type { Operation } from '../../../bench/linearizability/operation.js';
+import type { Operation } from '../../../../bench/lab/linearizability/operation.js';
 
 /** An operation with the moment in which it took effect; null for a write that never did. */
 interface Planned {

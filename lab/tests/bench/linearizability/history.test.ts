@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { checkHistory } from '../../../bench/linearizability/history.js';
-import type { Operation } from '../../../bench/linearizability/operation.js';
+import { checkHistory } from '../../../../bench/lab/linearizability/history.js';
+import type { Operation } from '../../../../bench/lab/linearizability/operation.js';
 
 const on = (key: string): Operation[] => [
   { kind: 'write', key, value: 'a', calledAt: 0, returnedAt: 1 },

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Operation } from '../../../bench/linearizability/operation.js';
-import { recordedClient } from '../../../bench/linearizability/recorded-client.js';
+import type { Operation } from '../../../../bench/lab/linearizability/operation.js';
+import { recordedClient } from '../../../../bench/lab/linearizability/recorded-client.js';
 import type { Failure, FailureKind, RequestResult } from '../../../store/client.js';
 
 const failed = (...kinds: FailureKind[]): Failure[] => kinds.map((kind) => ({ kind, address: 'a store' }));

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import type { Operation } from '../../../bench/linearizability/operation.js';
-import { checkRegister, HistoryTooHard } from '../../../bench/linearizability/register.js';
+import type { Operation } from '../../../../bench/lab/linearizability/operation.js';
+import { checkRegister, HistoryTooHard } from '../../../../bench/lab/linearizability/register.js';
 import { atomicHistory, isLinearizableByTrying, smallHistory } from './histories.js';
 
 const write = (value: string, calledAt: number, returnedAt: number | null): Operation => ({

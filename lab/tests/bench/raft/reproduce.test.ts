@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { MUTANTS } from '../../../bench/raft/mutants.js';
-import { reproduce } from '../../../bench/raft/reproduce.js';
-import { plan, type Schedule } from '../../../bench/raft/schedule.js';
-import { simulate } from '../../../bench/raft/simulation.js';
+import { MUTANTS } from '../../../../bench/lab/raft/mutants.js';
+import { reproduce } from '../../../../bench/lab/raft/reproduce.js';
+import { plan, type Schedule } from '../../../../bench/lab/raft/schedule.js';
+import { simulate } from '../../../../bench/lab/raft/simulation.js';
 
 describe('reproduce', () => {
   it('finds nothing where nothing fails', () => {

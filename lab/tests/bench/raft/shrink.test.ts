@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { minimise } from '../../../bench/raft/shrink.js';
+import { minimise } from '../../../../bench/lab/raft/shrink.js';
 
 describe('minimise', () => {
   it('leaves exactly what is needed when every needed thing is needed by itself', () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
-import { compareSequences, differencesOf } from '../../../bench/sequences/compare.js';
-import type { SequenceEvent } from '../../../bench/sequences/events.js';
-import type { Seen } from '../../../bench/sequences/sequence.js';
+import { compareSequences, differencesOf } from '../../../../bench/lab/sequences/compare.js';
+import type { SequenceEvent } from '../../../../bench/lab/sequences/events.js';
+import type { Seen } from '../../../../bench/lab/sequences/sequence.js';
 
 const named = (name: string): SequenceEvent => ({ name, toleranceS: 3, holds: () => true });
 const during = (name: string, s: number): Seen => ({ phase: 'during', event: named(name), s });

@@ -1,10 +1,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
-import { compareSequences, differencesOf } from '../../../bench/sequences/compare.js';
-import { KNOWN_DIFFERENCES } from '../../../bench/sequences/known-differences.js';
-import { SCENES } from '../../../bench/sequences/scenes.js';
-import { sequenceOf } from '../../../bench/sequences/sequence.js';
-import { sequencePage } from '../../../bench/sequences/table.js';
+import { compareSequences, differencesOf } from '../../../../bench/lab/sequences/compare.js';
+import { KNOWN_DIFFERENCES } from '../../../../bench/lab/sequences/known-differences.js';
+import { SCENES } from '../../../../bench/lab/sequences/scenes.js';
+import { sequenceOf } from '../../../../bench/lab/sequences/sequence.js';
+import { sequencePage } from '../../../../bench/lab/sequences/table.js';
 import { readLabRows, readRows } from './recordings.js';
 
 const PAGE = new URL('../../../docs/sequences.md', import.meta.url);

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import type { Recording } from '../../../bench/sequences/rows.js';
+import type { Recording } from '../../../../bench/lab/sequences/rows.js';
 
 const file = (folder: string, fault: string) =>
   new URL(`../../../../tests/fixtures/${folder}/${fault}.json`, import.meta.url);

@@ -8,7 +8,7 @@ import {
   type StoreCell,
   unlistedFrom,
   wholeRows,
-} from '../../../bench/sequences/rows.js';
+} from '../../../../bench/lab/sequences/rows.js';
 import { readRows } from './recordings.js';
 
 const cell: fc.Arbitrary<StoreCell> = fc.tuple(

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { type Phase, sequenceOf } from '../../../bench/sequences/sequence.js';
+import { type Phase, sequenceOf } from '../../../../bench/lab/sequences/sequence.js';
 import { readRows } from './recordings.js';
 
 const linesOf = (fault: string, phase: Phase) =>

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { Thought } from '../../../../src/domain/next-step.js';
+import type { Thought } from '../../../../src/domain/diagnosis/next-step.js';
 import type { ClaudeDeps } from '../../../../src/reasoner/claude/claude.js';
 import { promptOf } from '../../../../src/reasoner/claude/prompt.js';
 import { type AskedOfModel, type MessagesApi, says, serveMessagesApi } from '../../../support/messages-api.js';

@@ -4,7 +4,7 @@ import type { MessageCreateParamsNonStreaming } from '@anthropic-ai/sdk/resource
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { loadModels } from '../../../../src/config/models.js';
 import { EFFORTS } from '../../../../src/reasoner/claude/form.js';
-import { packageRoot } from '../../../../src/runtime/package-root.js';
+import { packageRoot } from '../../../../src/util/package-root.js';
 import { type MessagesApi, says, serveMessagesApi } from '../../../support/messages-api.js';
 import { DOCUMENTED_MODELS } from '../../../support/messages-rules.js';
 import { claudeOn, digest, look, memoryStore, think } from './room.js';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { describeCall } from '../../../../src/domain/query.js';
-import type { Violation } from '../../../../src/domain/violation.js';
+import { describeCall } from '../../../../src/domain/diagnosis/query.js';
+import type { Violation } from '../../../../src/domain/monitor/violation.js';
 import { expectedLooks, lookedInto } from '../../../../src/reasoner/rules/expected.js';
-import type { Assessment, Suspect } from '../../../../subjects/protocol.js';
+import type { Assessment, Suspect } from '../../../../src/subject/protocol.js';
 import { TIKV } from '../../../../subjects/tikv/subject.js';
 import { healthy, justKilled } from '../../../subjects/tikv/pictures.js';
 

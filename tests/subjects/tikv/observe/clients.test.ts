@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { factOf } from '../../../../src/domain/reading.js';
+import { factOf } from '../../../../src/domain/monitor/reading.js';
 import { clientsServed } from '../../../../subjects/tikv/invariants/service.js';
 import { type ClientsWatch, watchClients } from '../../../../subjects/tikv/observe/clients.js';
 import { clientsLine } from '../../../../subjects/tikv/picture/clients.js';

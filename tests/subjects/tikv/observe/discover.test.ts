@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { gap, known, type Reading } from '../../../../src/domain/reading.js';
+import { gap, known, type Reading } from '../../../../src/domain/monitor/reading.js';
 import type { TikvInventory } from '../../../../subjects/tikv/inventory.js';
 import { type Discovered, discover, unseenInventory } from '../../../../subjects/tikv/observe/discover.js';
 import { createFleetEyes, type Found } from '../../../../subjects/tikv/observe/fleet-eyes.js';

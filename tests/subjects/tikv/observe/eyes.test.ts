@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { gap } from '../../../../src/domain/reading.js';
-import { lookAtHost } from '../../../../subjects/processes/look-at-lab.js';
-import type { SubjectEyes } from '../../../../subjects/protocol.js';
+import { gap } from '../../../../src/domain/monitor/reading.js';
+import type { SubjectEyes } from '../../../../src/subject/protocol.js';
+import { lookAtHost } from '../../../../subjects/shared/processes/look-at-lab.js';
 import { createTikvEyes } from '../../../../subjects/tikv/observe/eyes.js';
 import { storeNamed } from '../../../../subjects/tikv/picture/look-up.js';
 import type { TikvPicture } from '../../../../subjects/tikv/picture.js';

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { gap } from '../../../../src/domain/reading.js';
-import type { SubjectEyes } from '../../../../subjects/protocol.js';
+import { gap } from '../../../../src/domain/monitor/reading.js';
+import type { SubjectEyes } from '../../../../src/subject/protocol.js';
 import { createTikvEyes } from '../../../../subjects/tikv/observe/eyes.js';
 import { gentlenessOf, PD_REQUESTS_PER_SECOND } from '../../../../subjects/tikv/observe/gently.js';
 import { createPortMemory } from '../../../../subjects/tikv/observe/port-memory.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { known } from '../../../../src/domain/reading.js';
+import { known } from '../../../../src/domain/monitor/reading.js';
 import { createCopyRulesLook } from '../../../../subjects/tikv/observe/copy-rules.js';
 import { lookAtHeld } from '../../../../subjects/tikv/observe/held-regions.js';
 import type { PdClient } from '../../../../subjects/tikv/observe/pd-client.js';

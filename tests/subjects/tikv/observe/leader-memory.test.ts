@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { instant } from '../../../../src/domain/ids.js';
-import { gap, known } from '../../../../src/domain/reading.js';
+import { gap, known } from '../../../../src/domain/monitor/reading.js';
 import { createLeaderWatch } from '../../../../subjects/tikv/observe/leader-memory.js';
 
 const seen = (second: number) => ({ at: instant(second * 1_000), source: 'test' });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { known } from '../../../../src/domain/reading.js';
+import { known } from '../../../../src/domain/monitor/reading.js';
 import { createPortMemory } from '../../../../subjects/tikv/observe/port-memory.js';
 
 function port(goodForMs?: number) {

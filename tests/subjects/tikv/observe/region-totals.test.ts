@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { known } from '../../../../src/domain/reading.js';
+import { known } from '../../../../src/domain/monitor/reading.js';
 import type { PdClient } from '../../../../subjects/tikv/observe/pd-client.js';
 import { createRegionTotals } from '../../../../subjects/tikv/observe/region-totals.js';
 

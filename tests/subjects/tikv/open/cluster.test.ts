@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { brokenIn } from '../../../../activities/health.js';
-import { keptIn } from '../../../../src/runtime/worker/subject-memory.js';
+import { keptIn } from '../../../../app/worker/subject-memory.js';
+import type { OpenDeps } from '../../../../src/subject/type.js';
 import { openCluster } from '../../../../subjects/tikv/open/cluster.js';
 import type { TikvSettings } from '../../../../subjects/tikv/settings.js';
-import type { OpenDeps } from '../../../../subjects/type.js';
 import { withHome } from '../../../src/evidence/home.js';
 import { startRecordedPd } from '../../../support/recorded-pd.js';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { HostSettings } from '../../../../subjects/settings.js';
+import type { HostSettings } from '../../../../src/subject/settings.js';
 import { unitsOf } from '../../../../subjects/tikv/open/units-of.js';
 
 const host = (name: string, address: string, rest: Partial<HostSettings> = {}): HostSettings => ({

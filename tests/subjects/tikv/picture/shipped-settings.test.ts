@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { packageRoot } from '../../../../src/runtime/package-root.js';
+import { packageRoot } from '../../../../src/util/package-root.js';
 import { SHIPPED_SETTINGS } from '../../../../subjects/tikv/picture/shipped-settings.js';
 
 /** What a real PD answered. */

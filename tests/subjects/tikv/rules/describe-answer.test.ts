@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Call } from '../../../../src/domain/query.js';
+import type { Call } from '../../../../src/domain/diagnosis/query.js';
 import { TIKV } from '../../../../subjects/tikv/subject.js';
 
 const shell = (command: string): Call => ({ kind: 'shell', host: 'lab', command });

@@ -1,0 +1,90 @@
+import type { Client } from '@temporalio/client';
+import { type Material, pack } from '../../src/agents/material.js';
+import type { Agent } from '../../src/domain/agents/agent.js';
+import { type Instant, instant, type TicketId, ticketId, ticketWorkflowId } from '../../src/domain/ids.js';
+import { fingerprint, type Violation } from '../../src/domain/monitor/violation.js';
+import { withoutSecrets } from '../../src/domain/text/clean.js';
+import { oneLine } from '../../src/domain/text/plain-text.js';
+import type { EvidenceStore } from '../../src/evidence/store.js';
+import { queues, type TicketInput, type TicketTimes, WORKFLOWS } from '../../workflows/contract.js';
+import { ticketStart } from '../../workflows/ticket-start.js';
+import { TASK_QUEUE } from '../instance/start-worker.js';
+
+export interface ErrandDeps {
+  readonly client: Client;
+  readonly evidence: EvidenceStore;
+  /** Values masked wherever they turn up. */
+  readonly secrets: readonly string[];
+  /** First number that the archive does not hold. */
+  readonly nextNumber: (subject: string) => Promise<number>;
+  /** How long people are waited for, read anew for each run. */
+  readonly waits: () => Promise<Omit<TicketTimes, 'proof' | 'stabilityMs'>>;
+  readonly now: () => number;
+}
+
+export interface Asked {
+  readonly agent: Pick<Agent, 'name' | 'limits'>;
+  readonly material: readonly Material[];
+  /** What it was given, in one line. */
+  readonly title: string;
+  /** See `Errand`. */
+  readonly askedBy: string | null;
+  readonly unrouted?: string;
+}
+
+/** Starts a run of an agent, as a ticket of its own: `ci-health/7`. */
+export async function startErrand(deps: ErrandDeps, asked: Asked): Promise<TicketId> {
+  const [given, waits] = await Promise.all([keep(deps, asked), deps.waits()]);
+  const { name } = asked.agent;
+  for (let number = await deps.nextNumber(name); ; number += 1) {
+    const id = ticketId(name, number);
+    if (await isStarted(deps.client, inputOf(asked, { id, given, waits, at: instant(deps.now()) }))) return id;
+  }
+}
+
+async function keep({ evidence, secrets, now }: ErrandDeps, { material, title }: Asked): Promise<Violation['kept']> {
+  const stored = await evidence.put(pack(withoutSecrets(material, { known: secrets })));
+  return {
+    ...{ at: instant(now()), host: 'given', call: null, exit: 0, durationMs: 0, line: oneLine(title, 200) },
+    ...{ head: '', tail: '', ...stored, redactions: 0, tainted: true },
+  };
+}
+
+interface Filed {
+  readonly id: TicketId;
+  readonly given: Violation['kept'];
+  readonly waits: Awaited<ReturnType<ErrandDeps['waits']>>;
+  readonly at: Instant;
+}
+
+function inputOf({ agent, title, askedBy, unrouted }: Asked, { id, given, waits, at }: Filed): TicketInput {
+  const told = { invariant: 'given', target: null, severity: 'medium', message: oneLine(title, 200) } as const;
+  const violation = { ...told, fingerprint: fingerprint(agent.name, 'given', id), since: at, kept: given };
+  return {
+    filing: { id, subject: agent.name, at, violations: [violation], recurrenceOf: null, flapping: false },
+    admission: { environment: 'files', agent: agent.name, limits: agent.limits, causes: [] },
+    times: { ...waits, proof: NO_PROOF, stabilityMs: 0 },
+    errand: { askedBy, ...(unrouted !== undefined && { unrouted }) },
+  };
+}
+
+/** Nothing is done, so nothing is proven. */
+const NO_PROOF = { samples: 0, windowMs: 0, sampleMs: 0, deadlineMs: 0 };
+
+/** `false`: there is a run of this number. */
+async function isStarted(client: Client, input: TicketInput): Promise<boolean> {
+  const { WorkflowExecutionAlreadyStartedError } = await import('@temporalio/client');
+  try {
+    await client.workflow.start(WORKFLOWS.ticket, {
+      workflowId: ticketWorkflowId(input.filing.id),
+      taskQueue: queues(TASK_QUEUE).main,
+      workflowIdReusePolicy: 'REJECT_DUPLICATE',
+      args: [input],
+      ...ticketStart(input),
+    });
+    return true;
+  } catch (error) {
+    if (error instanceof WorkflowExecutionAlreadyStartedError) return false;
+    throw error;
+  }
+}

@@ -1,0 +1,67 @@
+import type { Target } from '../../src/domain/ids.js';
+import { askQuorum, type QuorumAnswer, type QuorumQuestion, tightest } from '../../src/policy/quorum.js';
+import type { Subject } from '../../src/subject/protocol.js';
+import { findNamedNodes } from './named-nodes.js';
+
+/** The result of the quorum check for a question such as "is it safe to restart tikv-1?". */
+export interface DisruptionCheck {
+  readonly verdict: 'safe' | 'unsafe' | 'unknown';
+  /** The nodes that were assumed to be out of service. */
+  readonly nodes: readonly Target[];
+  /** Whether they were checked one at a time, instead of all at once. */
+  readonly isRolling: boolean;
+  readonly reason: string;
+}
+
+type Facts = Omit<QuorumQuestion, 'influence'>;
+
+export interface DisruptionInput<P> extends Omit<Facts, 'picture'> {
+  readonly subject: Subject<P>;
+  readonly picture: P;
+}
+
+const VERDICTS = { holds: 'safe', broken: 'unsafe', unproven: 'unknown' } as const;
+
+const ROLLING = /\b(?:one at a time|one by one|one after|rolling|in turn|sequentially)\b/i;
+
+/** Runs the policy's quorum check on the nodes that `text` names. It is never `safe` if a name was not recognized. */
+export function checkDisruption<P>(text: string, { subject, picture, ...clock }: DisruptionInput<P>): DisruptionCheck {
+  const facts = { ...clock, picture: subject.quorum(picture) };
+  const { nodes, unresolved } = findNamedNodes(text, subject, picture);
+  const isRolling = nodes.length > 1 && ROLLING.test(text);
+  const answer = nodes.length === 0 ? null : checkNodes(facts, nodes, isRolling);
+  if (answer && (answer.kind === 'broken' || unresolved.length === 0))
+    return { verdict: VERDICTS[answer.kind], nodes, isRolling, reason: answer.reason };
+  const known = facts.picture.members.map(({ id }) => id).join(', ') || 'none';
+  const meant = unresolved.length > 0 ? ` by "${unresolved.join('", "')}"` : '';
+  const reason = `Medic cannot tell which nodes you mean${meant}. Name them, or their host. Known nodes: ${known}`;
+  return { verdict: 'unknown', nodes: [], isRolling, reason };
+}
+
+/**
+ * Policy never lets Medic stop two nodes at once. A person who reboots a host has to, so that rule is left out here: several nodes
+ * may stop together if each may stop alone and every group keeps its majority.
+ */
+function checkNodes(facts: Facts, nodes: readonly Target[], isRolling: boolean): QuorumAnswer {
+  const margin = nodes.length > 1 && !isRolling ? tightest(facts.picture, nodes) : null;
+  const answers = nodes.map((node) => askQuorum({ ...facts, influence: { touches: [node], takesAway: [node] } }));
+  if (margin && margin.spare < 0) {
+    const { group, live, unknown, voters, need } = margin;
+    const doubt = unknown > 0 ? `, and ${unknown} of unknown state` : '';
+    const reason = `group ${group} needs ${need} of ${voters} voters, and would be left with ${live} live${doubt}`;
+    answers.unshift({ kind: live + unknown < need ? 'broken' : 'unproven', reason });
+  }
+  const objection = answers.find(({ kind }) => kind === 'broken') ?? answers.find(({ kind }) => kind === 'unproven');
+  return objection ?? { kind: 'holds', reason: 'no other node is impaired, and every group keeps its quorum' };
+}
+
+/** States the result in one line, for people and for a model. */
+export function describeDisruption({ verdict, nodes, isRolling, reason }: DisruptionCheck): string {
+  if (nodes.length === 0) return `Not checked: ${reason}.`;
+  const manner = isRolling ? ' one at a time' : ' at once';
+  const action = `take ${nodes.join(', ')} out of service${nodes.length > 1 ? manner : ''}`;
+  if (verdict === 'unknown') return `Unknown: Medic cannot confirm that it is safe to ${action}: ${reason}.`;
+  return verdict === 'safe'
+    ? `The quorum check passes if you ${action}: ${reason}.`
+    : `No, it is not safe to ${action}: ${reason}.`;
+}

@@ -1,0 +1,169 @@
+import { randomUUID } from 'node:crypto';
+import { cp, mkdtemp, readdir, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { createLook } from '../../activities/look.js';
+import { type Rooms, roomOf } from '../../activities/room.js';
+import { createThink } from '../../activities/think.js';
+import type { BudgetPort } from '../../src/domain/budget/reservation.js';
+import type { Digest } from '../../src/domain/diagnosis/digest.js';
+import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
+import type { Thought } from '../../src/domain/diagnosis/next-step.js';
+import type { Call } from '../../src/domain/diagnosis/query.js';
+import { MedicError } from '../../src/domain/errors.js';
+import { evidenceId, ticketId } from '../../src/domain/ids.js';
+import { createArchive } from '../../src/evidence/archive.js';
+import { createOverlayStore } from '../../src/evidence/overlay-store.js';
+import { ownSecrets } from '../../src/evidence/own-secrets.js';
+import type { EvidenceStore } from '../../src/evidence/store.js';
+import type { PictureSeen } from '../../workflows/activity-contract.js';
+import { contentFiles } from '../config/content.js';
+import { loadMedic } from '../config/medic.js';
+import { identityOf } from '../instance/process/identity.js';
+import { runningSettings } from '../instance/running-settings.js';
+import { NAMESPACE } from '../instance/start-temporal.js';
+import { workerSettings } from '../instance/start-worker.js';
+import { inActivity } from '../replay/whatif/activity-context.js';
+import { openRooms } from '../worker/rooms.js';
+import { selfScope, whyNoRead } from '../worker/self-scope.js';
+import type { WorkerSettings } from '../worker/settings.js';
+
+export interface InquiryOptions {
+  readonly home: string;
+  /** `null`: there is no medic.yaml. */
+  readonly configFile: string | null;
+  readonly warn: (why: string) => void;
+  /** Who thinks about questions. Absent: the rules. */
+  readonly thinking?: Thinking;
+}
+
+/** `budget`: what pays for a model. */
+export interface Thinking {
+  readonly reasoner: WorkerSettings['reasoner'];
+  readonly budget: BudgetPort;
+}
+
+const BY_RULES: Thinking = {
+  reasoner: { kind: 'rules' },
+  budget: { reserve: payNothing, settle: payNothing },
+};
+
+function payNothing(): Promise<never> {
+  return Promise.reject(new Error('the rules pay for nothing'));
+}
+
+/**
+ * Questions of a person to the subjects of an installation, beside the Medic that cares for them, or without one. They are asked as a
+ * ticket would ask them: only what policy takes for a read, masked, each answer a piece of evidence. Nothing of it is kept.
+ */
+export interface Inquiry {
+  readonly rooms: Rooms;
+  /** Bodies of what was answered. */
+  readonly evidence: EvidenceStore;
+  look(subject: string, call: Call): Promise<Evidence>;
+  /** As soon as everything can be judged: clients that are new to a cluster have to see some heartbeats first. */
+  lookAtPicture(subject: string): Promise<PictureSeen>;
+  think(digest: Digest): Promise<Thought>;
+}
+
+/** Opens the subjects for as long as `ask` takes. Throws `MEDIC_INSTANCE_NOT_RUNNING` when there are none, and as `openRooms`. */
+export async function withInquiry<T>(options: InquiryOptions, ask: (inquiry: Inquiry) => Promise<T>): Promise<T> {
+  const { reasoner, budget } = options.thinking ?? BY_RULES;
+  const settings = await settingsOf(options);
+  const stateDir = await ownStateDir(settings);
+  try {
+    const evidence = createOverlayStore({});
+    const secrets = ownSecrets(process.env);
+    const { rooms, close } = await openRooms(
+      { ...settings, stateDir, reasoner },
+      {
+        ...{ evidence, secrets, now: Date.now, files: contentFiles(), env: process.env, warn: options.warn },
+        archive: createArchive({ home: settings.home }),
+        ...{ budget, isAsked: true },
+      },
+    );
+    try {
+      return await ask(createInquiry({ settings, rooms, evidence, secrets }));
+    } finally {
+      await close();
+    }
+  } finally {
+    await rm(stateDir, { recursive: true, force: true });
+  }
+}
+
+interface Parts extends Pick<Inquiry, 'rooms' | 'evidence'> {
+  readonly settings: WorkerSettings;
+  readonly secrets: readonly string[];
+}
+
+/** Pictures at the beginning, until everything can be judged or the last of them has to do. */
+const MOST_PICTURES = 4;
+
+function createInquiry({ settings, ...deps }: Parts): Inquiry {
+  const { look, lookAtPicture } = createLook({
+    ...deps,
+    now: Date.now,
+    refuses: whyNoRead(selfScope(settings)),
+    onLook: () => {},
+  });
+  const { think } = createThink(deps);
+  const run = randomUUID();
+  const met = new Set<string>();
+  let asked = 0;
+  const next = (subject: string) => ({ ticket: ticketId(subject, 1), id: evidenceId(++asked) });
+  return {
+    ...deps,
+    look: (subject, call) => inActivity(run, () => look({ ...next(subject), call })),
+    async lookAtPicture(subject) {
+      const see = () => inActivity(run, () => lookAtPicture(next(subject)));
+      let seen = await see();
+      const isNew = !met.has(subject);
+      met.add(subject);
+      for (let more = isNew ? MOST_PICTURES - 1 : 0; more > 0 && seen.unknown.length > 0; more--) {
+        await pause(roomOf(deps.rooms, subject).watch.sampleMs);
+        seen = await see();
+      }
+      return seen;
+    },
+    think: (digest) => inActivity(run, () => think({ digest, pictureSha: '' })),
+  };
+}
+
+/** What the Medic on this home cares for; where none runs, what medic.yaml names. */
+async function settingsOf({ home, configFile }: InquiryOptions): Promise<WorkerSettings> {
+  const running = runningSettings(home);
+  if (running) return running;
+  const { subjects } = await loadMedic(configFile);
+  if (subjects.length > 0)
+    return workerSettings(
+      { profile: 'real', reasoner: { kind: 'rules' }, configFile },
+      {
+        ...{ home: resolve(home), stage: resolve(home), labDir: null, subjects: [...subjects], metricsPort: 9464 },
+        temporal: { address: '127.0.0.1:7233', namespace: NAMESPACE },
+      },
+    );
+  const why = configFile === null ? 'there is no medic.yaml' : `${configFile} names no subject`;
+  throw new MedicError('MEDIC_INSTANCE_NOT_RUNNING', `no Medic runs on ${home}, and ${why}`);
+}
+
+/** What a subject keeps from one start to the next is its worker's to write; here a copy is read. */
+async function ownStateDir({ stateDir }: WorkerSettings): Promise<string> {
+  await removeAbandoned();
+  const dir = await mkdtemp(join(tmpdir(), `${COPY}${process.pid}-`));
+  await cp(join(stateDir, 'subjects'), join(dir, 'subjects'), { recursive: true }).catch(() => {});
+  return dir;
+}
+
+/** With the process that made it. */
+const COPY = 'medic-inquiry-';
+
+/** Of inquiries that were killed. Another user's stay. */
+async function removeAbandoned(): Promise<void> {
+  for (const name of await readdir(tmpdir())) {
+    const pid = Number.parseInt(name.slice(COPY.length), 10);
+    if (name.startsWith(COPY) && pid > 0 && !identityOf(pid))
+      await rm(join(tmpdir(), name), { recursive: true, force: true }).catch(() => {});
+  }
+}

@@ -1,0 +1,163 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { brokenIn } from '../../activities/health.js';
+import { type Room, roomOf } from '../../activities/room.js';
+import { MAX_PICTURE_AGE_SAMPLES } from '../../activities/ruling.js';
+import { updateBoard } from '../../src/domain/diagnosis/board.js';
+import type { Digest } from '../../src/domain/diagnosis/digest.js';
+import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
+import type { Hypothesis } from '../../src/domain/diagnosis/hypothesis.js';
+import { MAX_CALLS_PER_LOOK, type NextStep, type Thought } from '../../src/domain/diagnosis/next-step.js';
+import { type Call, callBytes } from '../../src/domain/diagnosis/query.js';
+import { instant, type Target, ticketId } from '../../src/domain/ids.js';
+import type { Violation } from '../../src/domain/monitor/violation.js';
+import { later } from '../../src/domain/ticket/waits.js';
+import type { PictureSeen } from '../../workflows/activity-contract.js';
+import { checkDisruption, type DisruptionCheck, describeDisruption } from './disruption-check.js';
+import type { Inquiry } from './inquiry.js';
+import { classifyQuestion, type Intent } from './question-intent.js';
+import { supposed, targetIn } from './supposed.js';
+
+export interface Question {
+  readonly subject: string;
+  readonly text: string;
+  readonly by: string;
+}
+
+/** What can be said to a question, and all that it rests on. */
+export interface Answer {
+  /** The member that it is about; `null`: the whole service. */
+  readonly target: Target | null;
+  readonly state: readonly string[];
+  /** What of it is broken by Medic's own checks. */
+  readonly broken: readonly Violation[];
+  /** What is broken on other members. */
+  readonly brokenElsewhere: readonly Violation[];
+  /** Checks whose result is unknown. */
+  readonly notChecked: readonly string[];
+  readonly intent: Intent;
+  /** Set if the question is about taking nodes out of service. No reasoner has a say in it. */
+  readonly quorum: DisruptionCheck | null;
+  readonly board: readonly Hypothesis[];
+  /** Queries with their answers, in their order. */
+  readonly queries: readonly Evidence[];
+  /** Where the reasoning ended. Nothing of it is carried out. */
+  readonly end: NextStep;
+  readonly reasoner: string;
+  readonly usd: number;
+}
+
+const MOST_TURNS = 6;
+/** The rules keep some turns for the end of a ticket. */
+const KEPT_TURNS = 3;
+const LEFT = { looks: 48, acts: 0, tokens: 200_000, usd: 1, wallMs: 300_000 };
+const LONGEST_WAIT_MS = 10_000;
+
+/**
+ * Investigates as a ticket would, by the same queries and the same reasoner, up to where one would act. What somebody says of a member is
+ * taken for true, also where no check of Medic sees it.
+ */
+export async function answerQuestion(inquiry: Inquiry, question: Question): Promise<Answer> {
+  const asked = await begin(inquiry, question);
+  for (let turn = 1; ; turn++) {
+    const thought = await think(asked, turn);
+    const goesOn = thought.nextStep.kind === 'look' || thought.nextStep.kind === 'wait';
+    if (turn === MOST_TURNS || !goesOn || isCleared(asked))
+      return { ...asked, end: thought.nextStep, reasoner: thought.reasoner };
+    await goOn(asked, thought.nextStep);
+  }
+}
+
+/** A ticket would see whether it stays so. */
+const isCleared = ({ broken, board }: Pick<Answer, 'broken' | 'board'>): boolean =>
+  broken.length === 0 && board.length > 0 && board.every(({ status }) => status === 'refuted');
+
+/** A question while it is looked into. */
+interface Asked
+  extends Pick<Answer, 'target' | 'state' | 'broken' | 'brokenElsewhere' | 'notChecked' | 'intent' | 'quorum'> {
+  readonly inquiry: Inquiry;
+  readonly question: Question;
+  readonly room: Room;
+  readonly ticket: Digest['ticket'];
+  /** What is to be explained. */
+  readonly about: readonly Violation[];
+  readonly pictures: Evidence[];
+  readonly queries: Evidence[];
+  picture: PictureSeen;
+  board: readonly Hypothesis[];
+  transcript: string | null;
+  usd: number;
+}
+
+async function begin(inquiry: Inquiry, question: Question): Promise<Asked> {
+  const { subject: name, text } = question;
+  const room = roomOf(inquiry.rooms, name);
+  const { subject } = room;
+  const picture = await inquiry.lookAtPicture(name);
+  const seen: unknown = JSON.parse(await inquiry.evidence.get(picture.evidence.sha256));
+  const intent = classifyQuestion(text);
+  const now = later(picture.evidence.at, picture.evidence.durationMs);
+  const maxPictureAgeMs = MAX_PICTURE_AGE_SAMPLES * room.watch.sampleMs;
+  const quorum =
+    intent === 'disruption' ? checkDisruption(text, { subject, picture: seen, now, maxPictureAgeMs }) : null;
+  const target = targetIn(text, subject, seen);
+  // Whether a node may stop depends on all the others.
+  const isRelevant = (one: Violation) => quorum !== null || target === null || one.target === target;
+  const violations = brokenIn(subject, seen, picture.evidence.at);
+  const broken = violations.filter(isRelevant);
+  const brokenElsewhere = violations.filter((one) => !isRelevant(one));
+  const about =
+    broken.length > 0 || target === null || quorum ? broken : supposed(subject, { text, target, picture: seen });
+  return {
+    ...{ inquiry, question, room, target, broken, about, picture, state: picture.lines },
+    ...{ intent, quorum, brokenElsewhere, notChecked: picture.unknown },
+    ticket: ticketId(name, Math.floor(Date.now() / 1000)),
+    pictures: [picture.evidence],
+    queries: await askAll(inquiry, name, subject.firstLooks?.(about, seen) ?? []),
+    ...{ board: [], transcript: null, usd: 0 },
+  };
+}
+
+const askAll = (inquiry: Inquiry, subject: string, calls: readonly Call[]): Promise<Evidence[]> =>
+  Promise.all(calls.slice(0, MAX_CALLS_PER_LOOK).map((call) => inquiry.look(subject, call)));
+
+async function think(asked: Asked, turn: number): Promise<Thought> {
+  const evidence = [...asked.pictures, ...asked.queries];
+  const thought = await asked.inquiry.think(digestOf(asked, { turn, evidence }));
+  const known = new Set(evidence.map(({ id }) => id));
+  asked.board = updateBoard(asked.board, thought.hypotheses, { turn, known }).board;
+  asked.transcript = thought.transcript ?? asked.transcript;
+  asked.usd += thought.usage.usd;
+  return thought;
+}
+
+async function goOn(asked: Asked, step: NextStep): Promise<void> {
+  const { inquiry, question, room, queries } = asked;
+  const before = new Set(queries.flatMap(({ call }) => (call ? [callBytes(call)] : [])));
+  const calls = step.kind === 'look' ? step.calls : [];
+  if (step.kind === 'wait') await pause(Math.min(step.forMs, LONGEST_WAIT_MS));
+  // Only time can change what was answered.
+  else if (calls.every((call) => before.has(callBytes(call)))) await pause(room.watch.sampleMs);
+  queries.push(...(await askAll(inquiry, question.subject, calls)));
+  asked.picture = await inquiry.lookAtPicture(question.subject);
+  asked.pictures.push(asked.picture.evidence);
+}
+
+function digestOf(
+  { ticket, question, about, picture, board, transcript, quorum }: Asked,
+  { turn, evidence }: { readonly turn: number; readonly evidence: readonly Evidence[] },
+): Digest {
+  const at = instant(Date.now());
+  return {
+    ...{ ticket, subject: question.subject, environment: 'asked', turn, at, violations: about, cleared: [] },
+    picture: { evidence: picture.evidence.id, lines: picture.lines },
+    ...{ expected: picture.expected, others: [], board, evidence, proposals: [], refusals: [] },
+    hints: [
+      { by: question.by, text: `${question.text} ${ONLY_ASKED}`, at },
+      ...(quorum ? [{ by: 'the quorum check', text: describeDisruption(quorum), at }] : []),
+    ],
+    left: { ...LEFT, turns: MOST_TURNS - turn + KEPT_TURNS },
+    ...{ agent: 'on-call-triage', transcript },
+  };
+}
+
+const ONLY_ASKED = '(This is a question. Nothing will be repaired: end with `escalate`, whose words are the answer.)';

@@ -1,0 +1,129 @@
+import { join, resolve } from 'node:path';
+import type { Material } from '../../src/agents/material.js';
+import { readMaterial } from '../../src/agents/read-material.js';
+import { toolsOf } from '../../src/agents/tools.js';
+import { agentNames, loadAgent } from '../../src/config/agent.js';
+import { type AgentReport, bounded, few, reportSections } from '../../src/domain/agents/agent-report.js';
+import { tellTrigger } from '../../src/domain/dispatch/route.js';
+import { MedicError } from '../../src/domain/errors.js';
+import type { TicketId } from '../../src/domain/ids.js';
+import { counted } from '../../src/domain/render/story.js';
+import { tellTime } from '../../src/domain/render/tell-time.js';
+import type { TrailEvent } from '../../src/domain/ticket/trail.js';
+import { createArchive } from '../../src/evidence/archive.js';
+import { createFileStore } from '../../src/evidence/file-store.js';
+import { ownSecrets } from '../../src/evidence/own-secrets.js';
+import { loadAgents } from '../agents/agents.js';
+import { startErrand } from '../agents/errand.js';
+import { agentsFolder } from '../config/content.js';
+import { DEFAULT_WAITS } from '../worker/settings.js';
+import { EXIT } from './exit-codes.js';
+import { fitted } from './fitted.js';
+import { printJson, type Screen } from './screen.js';
+import { type LiveSession, withSession } from './session.js';
+import { printTable } from './table.js';
+import { follow } from './trail.js';
+import { typedCommand } from './typed-command.js';
+
+/** `medic agent list` */
+export async function listAgents({ json }: { readonly json?: boolean }, screen: Screen): Promise<number> {
+  const agents = (await loadAgents()).map(({ name, version, runbook, triggers = [], actions, limits }) => ({
+    ...{ name, version, title: /^# (.+)$/m.exec(runbook)?.[1] ?? '', triggers, actions, limits },
+  }));
+  if (json) printJson(screen, 'agents', agents);
+  else
+    printTable(screen, {
+      heads: ['AGENT', 'VERSION', 'WHAT IT DOES', 'GETS'],
+      rows: agents.map((one) => [one.name, `${one.version}`, one.title, one.triggers.map(tellTrigger).join('; ')]),
+      cut: ['WHAT IT DOES'],
+    });
+  return EXIT.ok;
+}
+
+export interface RunAgentOptions {
+  readonly input: readonly string[];
+  readonly home: string;
+  readonly by: string;
+  readonly json?: boolean;
+}
+
+interface Answer {
+  /** `null`: no Medic runs that could keep it. */
+  readonly ticket: TicketId | null;
+  readonly report: AgentReport;
+  readonly explained?: string;
+}
+
+/** `medic agent run NAME --input FILE`: as a ticket where a Medic runs, else at once in this process. Exit 3 with something to do. */
+export async function runAgent(name: string, options: RunAgentOptions, screen: Screen): Promise<number> {
+  const tools = await toolsNamed(name);
+  const { material, gaps } = await readMaterial(options.input);
+  for (const gap of gaps) screen.err(`not read: ${gap}`);
+  const answer = await withSession<Answer>({ home: options.home }, async (session) => {
+    const { client } = session;
+    if (client) return asTicket(name, material, { ...options, screen, session: { ...session, client } });
+    screen.err(`not kept, as ${session.why}: with \`${typedCommand('up', options.home)}\` it becomes a ticket`);
+    return { ticket: null, report: bounded(tools(material, { now: Date.now() })) };
+  });
+  if (options.json) printJson(screen, 'agent-run', answer);
+  else printAnswer(name, answer, screen);
+  return answer.report.needs === 'nobody' ? EXIT.ok : EXIT.findings;
+}
+
+async function toolsNamed(name: string) {
+  const tools = toolsOf(name);
+  if (tools) return tools;
+  const all = await agentNames(agentsFolder());
+  if (all.includes(name))
+    throw new MedicError(
+      'MEDIC_USAGE',
+      `${name} examines services, in tickets: it is run by alerts and by what is watched`,
+    );
+  throw new MedicError('MEDIC_USAGE', `there is no agent ${name}; there are ${all.join(', ')}`);
+}
+
+async function asTicket(
+  name: string,
+  material: readonly Material[],
+  { home, by, session, screen }: RunAgentOptions & { readonly session: LiveSession; readonly screen: Screen },
+): Promise<Answer> {
+  const { client, book } = session;
+  const deps = {
+    ...{ client, evidence: createFileStore({ home: resolve(home) }), secrets: ownSecrets(process.env) },
+    ...{
+      nextNumber: createArchive({ home: resolve(home) }).nextNumber,
+      waits: async () => DEFAULT_WAITS,
+      now: Date.now,
+    },
+  };
+  const agent = await loadAgent(join(agentsFolder(), `${name}.md`));
+  const ticket = await startErrand(deps, { agent, material, title: titleOf(material), askedBy: by });
+  // Handed over at once where its tools failed.
+  const tellWait = (event: TrailEvent) => {
+    if (event.type === 'waited')
+      screen.err(`${ticket} tells ${event.why} at ${tellTime(event.until)}; it goes on without you, too`);
+  };
+  await follow(book, ticket, { print: tellWait }, { until: (phase) => phase === 'escalated' });
+  const { report, explained, brief } = await book.ticket(ticket);
+  if (!report) throw new MedicError('MEDIC_USAGE', brief ?? `${ticket} ended without a report`);
+  return { ticket, report, ...(explained !== undefined && { explained }) };
+}
+
+const MOST_NAMES = 4;
+
+/** `3 files: a.xml, b.xml, c.xml` */
+export const titleOf = (material: readonly Material[]): string =>
+  `${counted(material.length, 'file')}: ${few(
+    material.map(({ name }) => name),
+    MOST_NAMES,
+  ).join(', ')}`;
+
+function printAnswer(name: string, { ticket, report, explained }: Answer, screen: Screen): void {
+  const sections = [
+    ...reportSections(report),
+    ...(explained === undefined ? [] : [['explained', explained.split('\n')] as const]),
+  ];
+  const [head = '', ...lines] = fitted({ head: `${ticket ?? name}  ${report.summary}`, sections }, screen);
+  screen.out(screen.paint.bold(head));
+  for (const line of lines) screen.out(line);
+}

@@ -1,0 +1,109 @@
+import { confidenceOf, leading } from '../../src/domain/diagnosis/board.js';
+import { causeName } from '../../src/domain/diagnosis/cause.js';
+import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
+import type { Hypothesis } from '../../src/domain/diagnosis/hypothesis.js';
+import { callBytes } from '../../src/domain/diagnosis/query.js';
+import type { Section } from '../../src/domain/render/card.js';
+import { tellEvidence } from '../../src/domain/render/story.js';
+import type { TicketRow } from '../../workflows/contract.js';
+import { type DisruptionCheck, describeDisruption } from '../ask/disruption-check.js';
+import type { Answer } from '../ask/question.js';
+import { typedCommand } from './typed-command.js';
+
+export interface Beside {
+  /** Open tickets of the same service; `null` if they could not be listed. */
+  readonly tickets: readonly TicketRow[] | null;
+  readonly home: string;
+}
+
+/** An answer as a person reads it: what it comes to, then what it rests on. */
+export function answerSections(answer: Answer, { tickets, home }: Beside): readonly Section[] {
+  const { target, state, broken, brokenElsewhere, notChecked, quorum, board, queries, end } = answer;
+  const open = board.filter((one) => one.status === 'open');
+  const sections: readonly Section[] = [
+    ...leadSections(answer),
+    ['tickets', listTickets({ tickets, home })],
+    ['state', state.filter((line, at) => at === 0 || (target !== null && line.includes(target)))],
+    [
+      'broken',
+      broken.length > 0
+        ? broken.map(({ message }) => message)
+        : [`nothing that Medic checks${target && !quorum ? ` of ${target}` : ''}`],
+    ],
+    ['elsewhere', brokenElsewhere.map(({ message }) => message)],
+    ['unknown', notChecked.length > 0 ? [`not checked: ${notChecked.join(', ')}`] : []],
+    ['ruled out', listed(board.filter((one) => one.status === 'refuted'))],
+    ['possible', open.map((one) => `${causeName(one.cause)}: ${one.because}`)],
+    [
+      'repair',
+      end.kind === 'propose' ? [`${end.proposal.title}. A ticket proposes it; a question changes nothing`] : [],
+    ],
+    ['queries', newest(queries).map(tellEvidence)],
+  ];
+  return sections.filter(([, lines]) => lines.length > 0);
+}
+
+const NOT_UNDERSTOOD = [
+  'The rules did not understand this question. What follows is only the current health of the service.',
+  'They answer "what is wrong with NODE?" and "is it safe to restart NODE?". For other questions, use `medic ask --reasoner claude`.',
+];
+
+const isUnderstood = ({ intent, reasoner }: Answer): boolean => intent !== 'other' || reasoner !== 'rules';
+
+/** What a reasoner found is the answer only if the question asked for it. */
+function leadSections(answer: Answer): readonly Section[] {
+  const { quorum, reasoner, broken } = answer;
+  if (!quorum && isUnderstood(answer)) return [['answer', wordsOf(answer)]];
+  return [
+    ['answer', quorum ? [describeDisruption(quorum), ...listCaveats(quorum)] : NOT_UNDERSTOOD],
+    reasoner === 'rules' ? ['diagnosis', broken.length > 0 ? wordsOf(answer) : []] : ['model', wordsOf(answer)],
+  ];
+}
+
+function listCaveats({ verdict, isRolling }: DisruptionCheck): readonly string[] {
+  if (verdict !== 'safe') return [];
+  return [
+    'This covers quorum and copies of the data only. Stopping a leader or primary interrupts its writes until it is back or has failed over.',
+    ...(isRolling ? ['Wait for each node to recover, and ask again before the next one.'] : []),
+  ];
+}
+
+function listTickets({ tickets, home }: Beside): readonly string[] {
+  if (tickets === null) return [`unknown: open tickets could not be listed. Try ${typedCommand('tickets', home)}`];
+  return tickets.map(
+    ({ ticket, phase, symptom, current }) =>
+      `${ticket} is open (${phase}): ${current ?? symptom}: ${typedCommand(`show ${ticket}`, home)}`,
+  );
+}
+
+/** The last answer to each. */
+const newest = (queries: readonly Evidence[]): readonly Evidence[] => [
+  ...new Map(queries.map((one) => [one.call ? callBytes(one.call) : one.id, one])).values(),
+];
+
+const listed = (board: readonly Hypothesis[]): readonly string[] =>
+  board.length > 0 ? [board.map(({ cause }) => causeName(cause)).join(', ')] : [];
+
+function wordsOf({ target, broken, brokenElsewhere, board, end, reasoner }: Answer): readonly string[] {
+  // A model was told to answer by these words.
+  if (end.kind === 'escalate' && reasoner !== 'rules') return end.why.split('\n');
+  const first = leading(board);
+  const known = first && first.status !== 'open' ? first : null;
+  const cause = known && `${causeName(known.cause)} (${confidenceOf(known).toFixed(2)}): ${known.because}`;
+  if (end.kind === 'ask') return [end.question];
+  if (cause) return [cause];
+  const elsewhere = brokenElsewhere.length > 0 ? ', but the service has other problems' : '';
+  if (broken.length === 0 && !first)
+    return [`nothing is wrong that Medic can see${target ? ` with ${target}` : ''}${elsewhere}`];
+  return end.kind === 'propose' ? [end.proposal.title] : end.why.split('\n');
+}
+
+/** For scripts. */
+export function answerJson(answer: Answer, { tickets }: Pick<Beside, 'tickets'>) {
+  const { target, state, broken, brokenElsewhere, notChecked, quorum, board, queries, end, reasoner, usd } = answer;
+  return {
+    ...{ target, state, broken, board, end, reasoner, usd },
+    ...{ understood: isUnderstood(answer), quorum, brokenElsewhere, notChecked, tickets },
+    queries: queries.map((one) => ({ id: one.id, call: one.call, says: one.failure ?? one.line, seenAt: one.seenAt })),
+  };
+}

@@ -1,0 +1,48 @@
+import { subjectOf } from '../../src/domain/ids.js';
+import type { TicketRow } from '../../workflows/contract.js';
+import { withInquiry } from '../ask/inquiry.js';
+import { answerQuestion } from '../ask/question.js';
+import type { WorkerSettings } from '../worker/settings.js';
+import { answerJson, answerSections } from './answer-sections.js';
+import { configFile } from './config-file.js';
+import { EXIT } from './exit-codes.js';
+import { budgetOfSession } from './instance-budget.js';
+import { printSection } from './paragraph.js';
+import { checkReasoner } from './reasoner.js';
+import { printJson, type Screen } from './screen.js';
+import { type Session, withSession } from './session.js';
+import { speaker } from './speaker.js';
+import { subjectMeant } from './subject-meant.js';
+
+export interface AskOptions {
+  readonly home: string;
+  readonly config?: string;
+  /** Absent: the only one, or the one that the question names. */
+  readonly subject?: string;
+  readonly reasoner: WorkerSettings['reasoner'];
+  readonly json?: boolean;
+}
+
+/** `medic ask "why is tikv-2 slow?"`: what Medic finds out now, read-only, with the queries that it rests on. */
+export async function ask(text: string, options: AskOptions, screen: Screen): Promise<number> {
+  const { home, reasoner, json } = options;
+  await checkReasoner(reasoner, { env: process.env, home });
+  return withSession({ home }, async (session) => {
+    const thinking = reasoner.kind === 'claude' ? { reasoner, budget: budgetOfSession(session, home) } : undefined;
+    const place = { home, configFile: configFile(options.config), warn: screen.err, thinking };
+    return withInquiry(place, async (inquiry) => {
+      const subject = subjectMeant(inquiry, { subject: options.subject, text });
+      const answer = await answerQuestion(inquiry, { subject, text, by: speaker(undefined) });
+      const tickets = await openTicketsOf(session, subject);
+      if (json) printJson(screen, 'answer', { subject, ...answerJson(answer, { tickets }) });
+      else for (const [name, lines] of answerSections(answer, { tickets, home })) printSection(screen, name, lines);
+      return EXIT.ok;
+    });
+  });
+}
+
+/** Returns `null` if the tickets cannot be listed, which is different from there being none. */
+async function openTicketsOf({ book, isSilent }: Session, subject: string): Promise<readonly TicketRow[] | null> {
+  const open = isSilent ? null : await book.listOpen().catch(() => null);
+  return open?.filter(({ ticket }) => subjectOf(ticket) === subject) ?? null;
+}

@@ -1,0 +1,147 @@
+import { readFile, writeFile } from 'node:fs/promises';
+import { basename, resolve } from 'node:path';
+import type { Client } from '@temporalio/client';
+import { readConfigText } from '../../src/config/yaml-file.js';
+import { MedicError } from '../../src/domain/errors.js';
+import { instant, type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
+import { writeReport } from '../../src/domain/render/report.js';
+import { resumeTicket, type Ticket } from '../../src/domain/ticket/ticket.js';
+import { type Archive, type ArchivedTicket, createArchive } from '../../src/evidence/archive.js';
+import { type Bundle, gather, packBundle, unpackBundle } from '../../src/evidence/bundle.js';
+import { createFileStore } from '../../src/evidence/file-store.js';
+import { QUERIES, type TicketInput } from '../../workflows/contract.js';
+import { allSettled } from '../client/all-settled.js';
+import { continuedRun, earlierHistories, fetchHistoryText, parseHistory } from '../client/history.js';
+import { openRunOf } from '../client/open-run.js';
+import { contentFiles } from '../config/content.js';
+import { decoded, scriptOf } from '../replay/whatif/script.js';
+import { EXIT } from './exit-codes.js';
+import { runningWords } from './record.js';
+import type { Screen } from './screen.js';
+import { type Session, withSession } from './session.js';
+
+interface BundleOptions {
+  readonly home: string;
+}
+
+/** `medic export T [FILE]`: one ticket, open or closed, with all its evidence in one file. */
+export const exportTicket = (
+  text: string,
+  file: string | undefined,
+  { home }: BundleOptions,
+  screen: Screen,
+): Promise<number> =>
+  withSession({ home, screen }, async (session) => {
+    const id = await session.book.resolve(text);
+    const { archived, source } = await recordedIn(session, id);
+    const store = createFileStore({ home: resolve(home) });
+    const path = file ?? `${id.replace('/', '-')}.medic.gz`;
+    const { book: archive, client } = session;
+    const { history } = archived;
+    const earlier = history === null ? [] : await earlierHistories({ ticket: id, history, archive, client });
+    const bundle = await gather(archived, { store, content: await contentHashes(), earlier });
+    const bytes = await packBundle(bundle);
+    await writeFile(path, bytes, { mode: 0o600 }).catch((failure: Error) => {
+      throw new MedicError('MEDIC_BUNDLE_UNWRITABLE', `${path}: ${failure.message}`);
+    });
+    screen.out(path);
+    screen.err(`${source}: ${archived.phase}, ${bundle.bodies.size} bodies of evidence, ${bytes.length} bytes`);
+    return EXIT.ok;
+  });
+
+/** `medic import FILE`: into the archive of a home, to be read, replayed and thought again there. */
+export async function importBundle(file: string, { home }: BundleOptions, screen: Screen): Promise<number> {
+  const bytes = await readFile(file).catch((failure: Error) => {
+    throw new MedicError('MEDIC_BUNDLE_UNREADABLE', failure.message);
+  });
+  const bundle = await unpackBundle(bytes, file);
+  const { archived, bodies } = bundle;
+  const folder = resolve(home);
+  const archive = createArchive({ home: folder });
+  const { id } = archived.ticket;
+  const earlier = earlierRuns(bundle, file);
+  const why = await whyKept(archive, archived, earlier);
+  if (why) throw new MedicError('MEDIC_IMPORT_EXISTS', `${folder} has ${why}`);
+  const store = createFileStore({ home: folder });
+  for (const body of bodies.values()) await store.put(body);
+  for (const run of earlier) await archive.saveEarlier(run);
+  await archive.save(archived);
+  screen.out(id);
+  screen.err(`${id} (${archived.phase}), ${bodies.size} bodies of evidence`);
+  return EXIT.ok;
+}
+
+/** What is here already and must not be lost; `null`: nothing, or less of the same. */
+async function whyKept(
+  archive: Archive,
+  { ticket: { id }, run, closedAt }: ArchivedTicket,
+  earlier: readonly ArchivedTicket[],
+): Promise<string | null> {
+  const known = await archive.load(id);
+  if (!known || earlier.some((before) => before.run === known.run)) return null;
+  const isSame = known.run === run || (run !== undefined && (await archive.historyOf(id, run)) !== null);
+  if (!isSame) return `a ticket ${id} of its own`;
+  return known.run !== run || known.closedAt > closedAt ? `a later record of ${id} (${known.phase})` : null;
+}
+
+/** How the runs before the last one ended: with what the next one began. */
+function earlierRuns({ archived, earlier = [] }: Bundle, source: string): ArchivedTicket[] {
+  return earlier.flatMap((history, index) => {
+    const next = parseHistory(earlier[index + 1] ?? archived.history ?? '', source);
+    const run = continuedRun(next);
+    const { input, startedAt } = scriptOf(next, source);
+    const { carried } = decoded<TicketInput>(input[0]) ?? {};
+    return run && carried
+      ? [asArchived(resumeTicket(carried.ticket), { history, run, closedAt: instant(startedAt) })]
+      : [];
+  });
+}
+
+const asArchived = (
+  ticket: Ticket,
+  recorded: Pick<ArchivedTicket, 'history' | 'run' | 'closedAt'>,
+): ArchivedTicket => ({
+  ticket,
+  phase: ticket.phase,
+  trail: ticket.trail.events,
+  report: writeReport(ticket),
+  ...recorded,
+});
+
+/** A query needs a worker; without one it fails only after half a minute. */
+const QUERY_MS = 8_000;
+
+/** As it stands now while the server has it open, also again after it had ended; else from the archive. */
+async function recordedIn(
+  { book, client }: Session,
+  id: TicketId,
+): Promise<{ archived: ArchivedTicket; source: string }> {
+  const run = client && (await openRunOf(client, id));
+  const archived = await book.archived(id);
+  if (client && run) {
+    const source = runningWords(id, archived);
+    return { archived: await standing(client, id, run), source };
+  }
+  return archived ? { archived, source: `${id} (archive)` } : unknown(id);
+}
+
+async function standing(client: Client, id: TicketId, run: string): Promise<ArchivedTicket> {
+  const workflowId = ticketWorkflowId(id);
+  const [ticket, history] = await allSettled([
+    client.withDeadline(Date.now() + QUERY_MS, () =>
+      client.workflow.getHandle(workflowId, run).query<Ticket>(QUERIES.ticket),
+    ),
+    fetchHistoryText(client, workflowId, run),
+  ]);
+  return asArchived(ticket, { history, run, closedAt: instant(Date.now()) });
+}
+
+function unknown(id: TicketId): never {
+  throw new MedicError('MEDIC_TICKET_UNKNOWN', `there is no ticket ${id}`);
+}
+
+async function contentHashes(): Promise<Record<string, string>> {
+  const files = Object.values(contentFiles());
+  const entries = files.map(async (path) => [basename(path), (await readConfigText(path)).sha256] as const);
+  return Object.fromEntries(await Promise.all(entries));
+}

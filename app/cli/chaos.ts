@@ -1,0 +1,153 @@
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { allFaults, faultOf } from '../../chaos/faults.js';
+import { openChaosJournal } from '../../chaos/journal.js';
+import type { LaunchedLab } from '../../chaos/lab.js';
+import type { LabSubjectType } from '../../chaos/lab-type.js';
+import { labTypeNamed } from '../../chaos/labs.js';
+import { type MatrixRow, missingOf, rowHolds, runMatrix } from '../../chaos/matrix.js';
+import type { TargetWish } from '../../chaos/protocol.js';
+import { healInjection, injectFault } from '../../chaos/run.js';
+import { EXIT } from './exit-codes.js';
+import { labDirOf, machinesDir } from './lab-dir.js';
+import { machinesOf, startMachines } from './lab-machines.js';
+import { printJson, type Screen } from './screen.js';
+import { printTable } from './table.js';
+
+interface ChaosOptions {
+  readonly home: string;
+  readonly json?: boolean;
+}
+
+/** The journal lies beside the lab, not in it: the operator under test does not look there. */
+const journalOf = (home: string) => openChaosJournal(join(home, 'chaos'));
+
+/** `medic chaos list`: the faults there are, and what was injected. */
+export async function listFaults({ home, json }: ChaosOptions, screen: Screen): Promise<number> {
+  const faults = (await allFaults()).map(({ name, describe, targets }) => ({ name, targets, describe }));
+  const injections = journalOf(home).list();
+  if (json) {
+    printJson(screen, 'chaos', { faults, injections });
+    return EXIT.ok;
+  }
+  printTable(screen, {
+    heads: ['FAULT', 'TARGETS', 'WHAT IT DOES'],
+    rows: faults.map((f) => [f.name, f.targets, f.describe]),
+  });
+  if (injections.length === 0) return EXIT.ok;
+  screen.out('');
+  printTable(screen, {
+    heads: ['INJECTION', 'TARGET', 'STATE', 'AT'],
+    rows: injections.map(({ injection, state }) => [injection.id, injection.target, state, injection.at]),
+  });
+  return EXIT.ok;
+}
+
+/** `medic chaos inject FAULT [--target NODE | --seed N] [--machines]` */
+export async function inject(
+  fault: string,
+  options: ChaosOptions & { readonly target?: string; readonly seed?: number; readonly machines?: boolean },
+  screen: Screen,
+): Promise<number> {
+  const { injection, confirmation } = await injectFault({
+    fault,
+    labDir: (options.machines ? machinesDir : labDirOf)(options.home),
+    target: wishOf(options),
+    journal: journalOf(options.home),
+  });
+  if (options.json) printJson(screen, 'injection', { injection, confirmation });
+  else screen.out(`${injection.id} ${injection.target}: ${confirmation.seen}`);
+  return EXIT.ok;
+}
+
+export function wishOf({ target, seed }: { readonly target?: string; readonly seed?: number }): TargetWish {
+  if (target !== undefined) return { pick: 'named', name: target };
+  return seed === undefined ? { pick: 'most-leaders' } : { pick: 'seeded', seed };
+}
+
+/**
+ * `medic chaos matrix`: every fault on a fresh lab of its own that nobody operates, injected, confirmed and healed. Exit 3
+ * when a row does not hold.
+ */
+export async function matrix(
+  { home, type: name, json, machines }: ChaosOptions & { readonly type: string; readonly machines?: boolean },
+  screen: Screen,
+): Promise<number> {
+  const folder = join(home, 'matrix');
+  rmSync(folder, { recursive: true, force: true });
+  const type = labTypeNamed(name);
+  const kind = await type.lab();
+  await kind.fetch?.(screen.err);
+  const launched = machines ? await launchMachines(type, folder, screen) : kind.launch({ dir: join(folder, 'lab') });
+  try {
+    // Machines answer too slowly for what has to be seen within a second in a lab as usual.
+    const faults = machines ? kind.faults.filter(({ wants }) => wants === undefined) : kind.faults;
+    for (const { name: left } of kind.faults.filter((fault) => !faults.includes(fault)))
+      screen.err(`${left}: left out, it wants a lab of its own`);
+    const rows = await runMatrix(
+      { kind: { ...kind, faults }, lab: await launched.ready },
+      {
+        journal: openChaosJournal(join(folder, 'chaos')),
+        tell: (row) =>
+          screen.err(
+            `${row.fault} ${row.target}: ${row.skipped ? 'skipped' : rowHolds(row) ? 'holds' : 'does not hold'}`,
+          ),
+      },
+    );
+    if (json) printJson(screen, 'chaos-matrix', { rows });
+    else
+      printTable(screen, {
+        heads: ['FAULT', 'TARGET', 'HOLDS', 'SECONDS', 'NOTE'],
+        rows: rows.map((row) => [row.fault, row.target, holdsWords(row), row.seconds.toFixed(1), noteOf(row)]),
+      });
+    return rows.every(rowHolds) ? EXIT.ok : EXIT.findings;
+  } finally {
+    await launched.stop();
+  }
+}
+
+async function launchMachines(type: LabSubjectType, home: string, { err: tell }: Screen): Promise<LaunchedLab> {
+  const { end } = await machinesOf(type);
+  const { lab } = await startMachines(type, { home, stores: STORES, profile: 'fast' }, { leash: 'pipe', tell });
+  return { ready: Promise.resolve(lab), stop: () => end(lab.dir).then(() => undefined) };
+}
+
+const STORES = 4;
+
+/** `yes`; else what does not: `no: effect, gone` */
+function holdsWords(row: MatrixRow): string {
+  if (row.skipped !== null) return '-';
+  return rowHolds(row) ? 'yes' : `no: ${missingOf(row).join(', ')}`;
+}
+
+const noteOf = ({ skipped, note }: MatrixRow): string => (skipped === null ? note : `skipped: ${skipped}`);
+
+/** `medic chaos confirm|truth|heal ID`; `truth` exits 3 while the fault is present or cannot be told. */
+export async function askInjection(
+  verb: 'confirm' | 'truth' | 'heal',
+  id: string,
+  { home, json }: ChaosOptions,
+  screen: Screen,
+): Promise<number> {
+  const journal = journalOf(home);
+  const { injection } = journal.get(id);
+  const fault = await faultOf(injection);
+  const say = (value: unknown, line: string) => (json ? printJson(screen, verb, value) : screen.out(line));
+  switch (verb) {
+    case 'confirm': {
+      const seen = await fault.confirm(injection);
+      say(seen, `${id} ${seen.confirmed ? 'confirmed' : 'not confirmed'}: ${seen.seen}`);
+      return seen.confirmed ? EXIT.ok : EXIT.findings;
+    }
+    case 'truth': {
+      const truth = await fault.truth(injection);
+      say({ truth }, `${id} ${truth}`);
+      return truth === 'gone' ? EXIT.ok : EXIT.findings;
+    }
+    case 'heal': {
+      const healing = await healInjection({ injection, journal });
+      say(healing, `${id} ${healing.outcome}: ${healing.seen}`);
+      return EXIT.ok;
+    }
+  }
+}

@@ -1,0 +1,16 @@
+import { seconds } from '../../src/domain/render/story.js';
+import type { ChildEvent } from '../instance/process/supervisor.js';
+
+/** `worker died (SIGKILL) after 12.1 s` */
+export function tellChildEvent(event: ChildEvent): string {
+  if (event.what === 'fetching') return event.words;
+  const how = event.signal ?? `exit ${event.code}`;
+  switch (event.what) {
+    case 'died':
+      return `${event.name} died (${how}) after ${seconds(event.afterMs)}; starting it again`;
+    case 'restarted':
+      return `${event.name} is back, ${seconds(event.afterMs)} after its death`;
+    case 'gave-up':
+      return `${event.name} keeps dying (${how}) and is left alone; see its log`;
+  }
+}

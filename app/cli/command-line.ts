@@ -1,0 +1,69 @@
+import { type Command, CommanderError } from '@commander-js/extra-typings';
+import { errorLine, MedicError } from '../../src/domain/errors.js';
+import { EXIT, exitCodeOf } from './exit-codes.js';
+import { nextStep } from './next-step.js';
+import { createProgram, pathOf } from './program.js';
+import type { Screen } from './screen.js';
+import { asSilence } from './silence.js';
+import { verbNamed } from './verb-named.js';
+import { wrap } from './wrap.js';
+
+/** Runs one command line and returns its exit code; every failure becomes words and a code. */
+export async function runCommandLine(argv: readonly string[], screen: Screen): Promise<number> {
+  let code: number = EXIT.ok;
+  const done = (ended: number) => {
+    code = ended;
+  };
+  const program = createProgram({ screen, done });
+  const { verb, rest } = verbNamed(program, argv[0] === 'help' ? argv.slice(1) : argv);
+  try {
+    if (wantsHelp(argv, { verb, rest })) verb.outputHelp();
+    else await program.parseAsync([...(argv[0] === 'help' ? rest : argv)], { from: 'user' });
+    return code;
+  } catch (error) {
+    return await tellFailure(error, { screen, program, verb });
+  }
+}
+
+/** `help VERB`, or a group of verbs without one of them. */
+function wantsHelp(argv: readonly string[], { verb, rest }: ReturnType<typeof verbNamed>): boolean {
+  return rest.length === 0 && (argv[0] === 'help' || verb.commands.length > 0);
+}
+
+async function tellFailure(
+  error: unknown,
+  { screen, program, verb }: { readonly screen: Screen; readonly program: Command; readonly verb: Command },
+): Promise<number> {
+  // Help and version end with 0, by an error.
+  if (error instanceof CommanderError && error.exitCode === 0) return EXIT.ok;
+  const known = await asMedicError(error, verb);
+  if (!known) {
+    screen.err(process.env.MEDIC_DEBUG && error instanceof Error ? (error.stack ?? error.message) : String(error));
+    screen.err('  Unexpected. Run it again with MEDIC_DEBUG=1 for the stack.');
+    return EXIT.failure;
+  }
+  printError(screen, new MedicError(known.code, known.message, nextStep(known.next, { program, verb })));
+  return exitCodeOf(known.code);
+}
+
+/** One line in a pipe; on a terminal wrapped to its width, and the next step begins a line of its own. */
+function printError(screen: Screen, error: MedicError): void {
+  const { errColumns } = screen;
+  if (errColumns === null) return screen.err(errorLine(error));
+  const lines = `${error.code}  ${error.message}\n  ${error.next}`.trimEnd().split('\n');
+  for (const line of lines.flatMap((text) => wrap(text, { first: errColumns }))) screen.err(line);
+}
+
+async function asMedicError(error: unknown, verb: Command): Promise<MedicError | null> {
+  if (error instanceof MedicError) return error;
+  if (error instanceof CommanderError)
+    return new MedicError('MEDIC_USAGE', usageWords(error), `See \`${pathOf(verb)} --help\`.`);
+  return asSilence(error);
+}
+
+/** `error: unknown option '--falt'\n(Did you mean --fault?)` in one line. */
+const usageWords = ({ message }: CommanderError): string =>
+  message
+    .replace(/^error: /, '')
+    .replace(/\n\((Did you mean .*\?)\)$/, '. $1')
+    .trim();

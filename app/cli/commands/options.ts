@@ -1,0 +1,99 @@
+import { type Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
+import { LAB_TYPES } from '../../../chaos/labs.js';
+import { parseDuration } from '../../../src/config/parse-duration.js';
+import { SUBJECT_TYPES } from '../../../subjects/registry.js';
+import { entrancesOf } from '../entrance.js';
+import type { Screen } from '../screen.js';
+
+/** Where verbs are added: the program, or a verb with verbs of its own. */
+export type Parent = Pick<Command, 'command'>;
+
+/**
+ * What verbs need of their caller; `done` gets the exit code of the verb that ran. Each verb loads its
+ * own code when it runs: Temporal's SDK alone takes a second, which help and a typing error need not wait for.
+ */
+export interface VerbDeps {
+  readonly screen: Screen;
+  readonly done: (code: number) => void;
+}
+
+export const homeOption = () => new Option('--home <dir>', 'folder of this Medic').env('MEDIC_HOME').default('.medic');
+
+export const configOption = () =>
+  new Option('--config <file>', 'medic.yaml of this installation (default: ./medic.yaml if there is one)').env(
+    'MEDIC_CONFIG',
+  );
+
+/** Ways to name a service that Medic did not make, and the files with which it is reached (PEM). */
+export function addEntrances(
+  verb: { addOption(option: Option): unknown },
+  name: Parameters<typeof entrancesOf>[0],
+): void {
+  for (const { flag, value, what } of entrancesOf(name)) verb.addOption(new Option(`--${flag} <${value}>`, what));
+  verb.addOption(new Option('--ca <file>', 'certificate of its CA (PEM)'));
+  verb.addOption(new Option('--cert <file>', 'our certificate (PEM)'));
+  verb.addOption(new Option('--key <file>', 'and its key (PEM)'));
+  verb.addOption(new Option('--server-name <name>', 'expected in its certificate instead of its address'));
+}
+
+/** A subject that was given no name is called as its type. */
+export const subjectOption = (what = 'which') => new Option('--subject <name>', what).default(SUBJECT_TYPES[0].name);
+
+/** Of a new lab. Not shown while there is one kind. */
+export const typeOption = () =>
+  new Option('--type <name>', 'kind of service to practise on')
+    .choices(LAB_TYPES.map(({ name }) => name))
+    .default(LAB_TYPES[0].name)
+    .hideHelp(LAB_TYPES.length === 1);
+
+/** Of a demo. */
+export const labSubjectOption = () =>
+  new Option('--subject <type>', `kind of service (default: ${LAB_TYPES[0].name})`).choices(
+    LAB_TYPES.map(({ name }) => name),
+  );
+
+export const jsonOption = () => new Option('--json', 'machine-readable output');
+
+export const byOption = () => new Option('--by <name>', 'who says so (unsigned; default: your login)');
+
+export const profileOption = () =>
+  new Option('--profile <name>', 'time table of the lab').choices(['fast', 'real'] as const).default('fast' as const);
+
+export const machinesOption = () =>
+  new Option('--machines', 'each node on a Linux host of its own, reached by ssh (needs root)');
+
+/** For machines. */
+export const programOption = <Name extends 'pd-server' | 'tikv-server'>(name: Name) =>
+  new Option(`--${name} <file>`, `with --machines: a real ${name} (default: TiUP's, else the stand-in)`);
+
+/** Nobody gave it: its default holds. */
+export const isUsual = (verb: { getOptionValueSource(key: string): unknown }, key: string): boolean =>
+  verb.getOptionValueSource(key) === 'default';
+
+export const storesOption = () =>
+  new Option('--stores <n>', 'stores of a new lab').argParser(wholeNumber(3, 6)).default(4);
+
+/** The name stays a literal type, so that the parsed options are typed by it. */
+export const portOption = <Name extends string>(name: Name, what: string) =>
+  new Option(`--${name} <port>`, `${what} (default: the next free one)`).argParser(wholeNumber(1, 65_535));
+
+export const identityOption = () =>
+  new Option('--identity <file>', 'whose key signs (default: that of `identity create`)').env('MEDIC_IDENTITY');
+
+export const unsignedOption = () => new Option('--unsigned', 'do not sign, although there is an identity');
+
+/** Parses a duration into ms. */
+export function duration(text: string): number {
+  const value = parseDuration(text);
+  if (value !== null) return value;
+  throw new InvalidArgumentError('Need a duration like `30s` or `1h`.');
+}
+
+/** Parses a whole number within bounds, both included. */
+export function wholeNumber(least: number, most: number) {
+  return (text: string): number => {
+    const value = Number(text);
+    if (text.trim() !== '' && Number.isInteger(value) && value >= least && value <= most) return value;
+    throw new InvalidArgumentError(`Need a whole number from ${least} to ${most}.`);
+  };
+}

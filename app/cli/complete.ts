@@ -1,0 +1,111 @@
+import { homedir } from 'node:os';
+import type { Command } from '@commander-js/extra-typings';
+import { allFaults } from '../../chaos/faults.js';
+import { createArchive } from '../../src/evidence/archive.js';
+import { inTime } from '../../src/telemetry/in-time.js';
+import { readInstance } from '../instance/process/instance.js';
+import { EXIT } from './exit-codes.js';
+import type { Screen } from './screen.js';
+import { verbNamed } from './verb-named.js';
+
+interface Offer {
+  readonly value: string;
+  readonly what?: string;
+}
+
+/** What may stand at the end of these words: a value and its description a line, or `:files` for the shell's own. */
+export async function complete(words: readonly string[], program: Command, screen: Screen): Promise<number> {
+  const [, option, typed = words.at(-1) ?? ''] = /^(--[\w-]+)=(.*)$/.exec(words.at(-1) ?? '') ?? [];
+  const before = [...words.slice(0, -1), ...(option ? [option] : [])].filter((word) => word !== '=');
+  const { verb, rest } = verbNamed(program, before);
+  const wanted = wantedBy(verb, rest);
+  const offers =
+    wanted === null && typed.startsWith('-') ? optionsOf(verb) : await offersFor(verb, { wanted, rest, before });
+  const fitting = offers.filter(({ value }) => value.startsWith(typed));
+  for (const { value, what = '' } of fitting) screen.out(`${option ? `${option}=` : ''}${value}\t${what}`);
+  const asked = wanted ?? argumentAfter(verb, rest);
+  if (fitting.length === 0 && asked && /file|dir|plan|bundle/.test(asked.name)) screen.out(':files');
+  return EXIT.ok;
+}
+
+/** A value that help names: `ticket`, `file`. */
+interface Wanted {
+  readonly name: string;
+  readonly choices?: readonly string[];
+}
+
+/** What the option before it takes; `null`: there is none, or it takes nothing. */
+function wantedBy(verb: Command, rest: readonly string[]): Wanted | null {
+  const option = verb.options.find(({ long }) => long === rest.at(-1));
+  if (!option || !(option.required || option.optional)) return null;
+  const [, placeholder = ''] = /[<[]([^>\]]+)/.exec(option.flags) ?? [];
+  return { name: placeholder === 'name' ? option.name() : placeholder, choices: option.argChoices };
+}
+
+/** The argument that follows those that are there. */
+function argumentAfter(verb: Command, rest: readonly string[]): Wanted | null {
+  const given = rest.filter((word, at) => !word.startsWith('-') && wantedBy(verb, rest.slice(0, at)) === null).length;
+  const last = verb.registeredArguments.at(-1);
+  const argument = verb.registeredArguments[given] ?? (last?.variadic ? last : undefined);
+  return argument ? { name: argument.name(), choices: argument.argChoices } : null;
+}
+
+const optionsOf = (verb: Command): Offer[] =>
+  verb
+    .createHelp()
+    .visibleOptions(verb)
+    .map(({ long, description }) => ({ value: long ?? '', what: description }));
+
+interface Place {
+  readonly wanted: Wanted | null;
+  readonly rest: readonly string[];
+  readonly before: readonly string[];
+}
+
+async function offersFor(verb: Command, { wanted, rest, before }: Place): Promise<Offer[]> {
+  const asked = wanted ?? argumentAfter(verb, rest);
+  if (asked) return (await valuesOf(asked, before)).map((value) => ({ value }));
+  if (rest.length > 0) return [];
+  const below = verb.createHelp().visibleCommands(verb);
+  return below.map((each) => ({ value: each.name(), what: each.description() }));
+}
+
+async function valuesOf({ name, choices }: Wanted, before: readonly string[]): Promise<readonly string[]> {
+  if (choices) return choices;
+  if (name.startsWith('ticket')) return ticketsOf(homeIn(before));
+  return name === 'fault' ? (await allFaults()).map((fault) => fault.name) : [];
+}
+
+/** As it was typed, so without what a shell makes of it. */
+function homeIn(words: readonly string[]): string {
+  const at = words.indexOf('--home');
+  const typed = at < 0 ? '' : (words[at + 1] ?? '').replaceAll(/["'\\]/g, '').replace(/^~(?=\/|$)/, homedir());
+  return typed || process.env.MEDIC_HOME || '.medic';
+}
+
+/** More would only be scrolled by. */
+const SHOWN_TICKETS = 50;
+const TEMPORAL_WITHIN_MS = 2_000;
+
+/** Those that are open, and the newest of the archive. */
+async function ticketsOf(home: string): Promise<string[]> {
+  const [open, archived] = await Promise.all([
+    inTime(() => openTickets(home), TEMPORAL_WITHIN_MS).catch(() => null),
+    createArchive({ home }).ids(),
+  ]);
+  return [...new Set([...(open ?? []), ...archived.slice(-SHOWN_TICKETS).reverse()])];
+}
+
+/** Throws where nothing runs or answers. */
+async function openTickets(home: string): Promise<string[]> {
+  const instance = readInstance({ home });
+  const { connectClient } = await import('../client/connection.js');
+  const { client, connection } = await connectClient(instance);
+  const ids: string[] = [];
+  for await (const { workflowId } of client.workflow.list({
+    query: 'WorkflowType = "ticket" AND ExecutionStatus = "Running"',
+  }))
+    ids.push(workflowId.replace(/^ticket\//, ''));
+  await connection.close();
+  return ids;
+}

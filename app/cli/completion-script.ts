@@ -1,0 +1,52 @@
+import { join } from 'node:path';
+import { packageRoot } from '../../src/util/package-root.js';
+import { EXIT } from './exit-codes.js';
+import type { Screen } from './screen.js';
+import { MEDIC, typedWord } from './typed-command.js';
+
+export type Shell = 'bash' | 'zsh' | 'fish';
+
+/**
+ * `medic completion SHELL`: what a shell reads at its start. At each Tab it asks `medic complete -- WORDS`, the last of which is
+ * the one to be completed, and gets a value and its description a line, or `:files`.
+ */
+export function completionScript(shell: Shell, screen: Screen): number {
+  const program = MEDIC === 'medic' ? MEDIC : typedWord(join(packageRoot(), 'medic'));
+  screen.out(SCRIPTS[shell](program));
+  return EXIT.ok;
+}
+
+/** What was typed is handed on as words and never evaluated: a Tab must not run the command substitutions in it. */
+const SCRIPTS: Readonly<Record<Shell, (program: string) => string>> = {
+  // Bash takes the `=` of `--fault=` for a word.
+  bash: (program) => `_medic() {
+  local answer cur="\${COMP_WORDS[COMP_CWORD]}"
+  if [[ $cur == = ]]; then cur=; fi
+  mapfile -t answer < <(${program} complete -- "\${COMP_WORDS[@]:1:COMP_CWORD-1}" "$cur" 2>/dev/null)
+  if [[ \${answer[0]} == :files ]]; then answer=(); compopt -o default; fi
+  COMPREPLY=("\${answer[@]%%$'\\t'*}")
+}
+complete -F _medic medic`,
+  zsh: (program) => `#compdef medic
+_medic() {
+  local -a answer
+  answer=("\${(@f)$(${program} complete -- "\${(@)words[2,CURRENT]}" 2>/dev/null)}")
+  if [[ $answer[1] == :files ]]; then _files; return; fi
+  if [[ -z $answer[1] ]]; then return 1; fi
+  answer=("\${(@)answer//:/\\\\:}")
+  answer=("\${(@)answer/$'\\t'/:}")
+  _describe medic answer
+}
+compdef _medic medic`,
+  fish: (program) => `function __medic_complete
+  set -l before (commandline -opc)
+  set -l cur (commandline -ct)
+  set -l answer (${program} complete -- $before[2..-1] "$cur" 2>/dev/null)
+  if test "$answer[1]" = :files
+    __fish_complete_path "$cur"
+  else
+    printf '%s\\n' $answer
+  end
+end
+complete -c medic -f -a '(__medic_complete)'`,
+};

@@ -1,0 +1,71 @@
+import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
+import type { Hypothesis } from '../../src/domain/diagnosis/hypothesis.js';
+import { cardTitle, caseSections, planSections, type Section } from '../../src/domain/render/card.js';
+import type { Moment } from '../../src/domain/ticket/waits.js';
+import type { TicketStatus } from '../../workflows/contract.js';
+import { age } from './age.js';
+import { printLine, printSection } from './paragraph.js';
+import type { Screen } from './screen.js';
+
+/** What a person decides by. */
+export interface CardView {
+  readonly status: TicketStatus & { readonly pending: PendingView };
+  readonly board: readonly Hypothesis[];
+  readonly evidence: readonly Evidence[];
+  /** ms */
+  readonly now: number;
+}
+
+type PendingView = NonNullable<TicketStatus['pending']>;
+
+/**
+ * The decision card: the plan in plain words, why, what each step runs and what policy says of it, how it is taken back, what
+ * the ruling rests on, and what happens if nobody answers. Whole lines in a pipe, wrapped on a terminal.
+ */
+export function printCard(view: CardView, screen: Screen): void {
+  const { status, board, evidence, now } = view;
+  const { ticket: id, severity, symptom, pending } = status;
+  // All that does not depend on the clock is in the hash that the answer will name.
+  const [[, [ticket]], first, ...why] = caseSections({
+    id,
+    severity,
+    symptom,
+    proposal: pending.proposal,
+    board,
+    evidence,
+  });
+  printLine(screen, `${ticket} · ${times(view)}`, screen.paint.bold);
+  printLine(screen, cardTitle(pending.proposal), screen.paint.bold);
+  const sections = [first, ...changed(pending.changes), ...why, ...planSections(pending)];
+  for (const [name, lines] of sections) printSection(screen, name, lines);
+  printSection(screen, 'no answer', [ifNobodyAnswers(aheadOf(status), now)]);
+}
+
+function times({ status: { openedAt, pending }, now }: CardView): string {
+  const left = pending.expiresAt ? ` · expires in ${age(Date.parse(pending.expiresAt) - now)}` : '';
+  return `opened ${age(now - Date.parse(openedAt))} ago · waits for you${left}`;
+}
+
+const changed = (changes: readonly string[] = []): readonly Section[] =>
+  changes.length > 0 ? [['changed', ['since it was last seen:', ...changes.map((line) => `- ${line}`)]]] : [];
+
+/** While the question is being sent out only its expiry is known. */
+function aheadOf({ ahead = [], pending: { expiresAt } }: CardView['status']): readonly Moment[] {
+  return ahead.length > 0 || !expiresAt ? ahead : [{ what: 'expire', at: expiresAt }];
+}
+
+function ifNobodyAnswers(ahead: readonly Moment[], now: number): string {
+  const moments = ahead.map((moment) => `${inWords(moment)} in ${age(Date.parse(moment.at) - now)}`);
+  return [...moments, 'nothing runs'].join(', ');
+}
+
+function inWords(moment: Moment): string {
+  switch (moment.what) {
+    case 'remind':
+      return 'a reminder';
+    case 'tell':
+      return `${moment.who.join(' and ')} told`;
+    case 'expire':
+      return 'it expires and the reasoner goes on';
+  }
+}

@@ -1,0 +1,61 @@
+import { closeSync, existsSync, openSync, rmSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { findFault } from '../../chaos/faults.js';
+import { MedicError } from '../../src/domain/errors.js';
+import { loadPlaybooks } from '../../src/playbooks/load.js';
+
+/** The part of a demo's options that can be wrong together. */
+export interface CheckedOptions {
+  readonly subject?: string;
+  readonly fault: string;
+  readonly target?: string;
+  readonly stores: number;
+  readonly summary?: string;
+  readonly machines?: boolean;
+  readonly playbooks?: string;
+}
+
+/**
+ * What can be told before half a minute of work is begun.
+ *
+ * @throws MedicError `MEDIC_CHAOS_UNKNOWN_FAULT`, `MEDIC_USAGE`, `MEDIC_SUMMARY_UNWRITABLE`, `MEDIC_CONFIG_*` for a playbook
+ */
+export async function checkDemo({ subject, fault: name, target, stores, ...rest }: CheckedOptions): Promise<void> {
+  const { fault, type } = await findFault(name, subject);
+  if (subject !== undefined && subject !== type.name)
+    throw new MedicError('MEDIC_USAGE', `${name} breaks a ${type.name}, not a ${subject}`, 'See `./medic chaos list`.');
+  if (target !== undefined && fault.targets !== 'nothing')
+    checkTarget(target, { fault: name, names: (await type.lab()).targetsOf(fault, { stores }) });
+  if (rest.summary !== undefined) checkWritable(rest.summary);
+  if (rest.playbooks !== undefined) await checkPlaybooks(rest.playbooks, rest.machines ?? false);
+}
+
+async function checkPlaybooks(folder: string, onMachines: boolean): Promise<void> {
+  if (!onMachines)
+    throw new MedicError(
+      'MEDIC_USAGE',
+      '--playbooks needs --machines: playbooks run on hosts, and the local lab has none',
+    );
+  await loadPlaybooks(resolve(folder));
+}
+
+function checkTarget(
+  target: string,
+  { fault, names }: { readonly fault: string; readonly names: readonly string[] },
+): void {
+  if (names.includes(target)) return;
+  const words = `--target must be one of ${names.join(', ')} for ${fault}, not ${target}`;
+  throw new MedicError('MEDIC_USAGE', words, 'See `./medic demo --help`.');
+}
+
+/** Opens it for writing, because rights alone do not tell (a full or read-only disk, a folder that is missing). */
+function checkWritable(file: string): void {
+  const existed = existsSync(file);
+  try {
+    closeSync(openSync(file, 'a'));
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    throw new MedicError('MEDIC_SUMMARY_UNWRITABLE', `cannot write ${file} (${code})`);
+  }
+  if (!existed) rmSync(file);
+}

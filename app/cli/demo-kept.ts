@@ -1,0 +1,35 @@
+import type { Client } from '@temporalio/client';
+import { instant, type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
+import { writeReport } from '../../src/domain/render/report.js';
+import type { Ticket } from '../../src/domain/ticket/ticket.js';
+import { createArchive } from '../../src/evidence/archive.js';
+import { QUERIES } from '../../workflows/contract.js';
+import { readDesks } from '../client/desk-states.js';
+import { fetchHistoryText } from '../client/history.js';
+import { openRunOf } from '../client/open-run.js';
+import type { Running } from '../instance/bring-up.js';
+
+/**
+ * The server of a demo ends with it, and what is open there would be gone: so each open ticket is archived as it stands, to
+ * be read with `show` and `trail`.
+ */
+export async function keepOpenTickets({ client, home }: Pick<Running, 'client' | 'home'>): Promise<void> {
+  const open = (await readDesks(client)).flatMap(({ desk }) => desk.tickets.map(({ id }) => id));
+  await Promise.all(open.map((id) => keepTicket(id, { client, home })));
+}
+
+async function keepTicket(id: TicketId, { client, home }: { readonly client: Client; readonly home: string }) {
+  const run = await openRunOf(client, id);
+  if (run === null) return;
+  const workflow = ticketWorkflowId(id);
+  const ticket = await client.workflow.getHandle(workflow, run).query<Ticket>(QUERIES.ticket);
+  await createArchive({ home }).save({
+    ticket,
+    closedAt: instant(Date.now()),
+    phase: ticket.phase,
+    trail: ticket.trail.events,
+    report: writeReport(ticket),
+    history: await fetchHistoryText(client, workflow, run),
+    run,
+  });
+}

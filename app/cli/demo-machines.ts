@@ -1,0 +1,54 @@
+import { resolve } from 'node:path';
+import type { LabSubjectType } from '../../chaos/lab-type.js';
+import { MedicError } from '../../src/domain/errors.js';
+import { seconds } from '../../src/domain/render/story.js';
+import { loadMedic } from '../config/medic.js';
+import type { Running } from '../instance/bring-up.js';
+import { bringUpFleet } from '../instance/bring-up-fleet.js';
+import type { WorkerSettings } from '../worker/settings.js';
+import { tellChildEvent } from './child-events.js';
+import type { Say } from './demo-lines.js';
+import { machinesDir } from './lab-dir.js';
+import { type MachinesWish, machinesOf, startMachines } from './lab-machines.js';
+
+/** What a demo needs of a Medic that runs, whatever lab it cares for. */
+export type RunningDemo = Pick<Running, 'home' | 'client' | 'labDir' | 'uiUrl' | 'metricsUrl' | 'stop'>;
+
+export interface DemoOnMachines extends MachinesWish {
+  readonly reasoner: WorkerSettings['reasoner'];
+  /** A folder with playbooks of the team. Absent: those that come with Medic. */
+  readonly playbooks?: string;
+  readonly temporalPort?: number;
+  readonly uiPort?: number;
+  readonly metricsPort?: number;
+}
+
+/** A new cluster on machines, and a Medic that knows of it what its medic.yaml says. */
+export async function demoOnMachines(type: LabSubjectType, options: DemoOnMachines, say: Say): Promise<RunningDemo> {
+  const began = performance.now();
+  const labDir = machinesDir(options.home);
+  const { end } = await machinesOf(type);
+  try {
+    const { missing, profile, programs, configFile } = await startMachines(type, options, {
+      leash: 'pipe',
+      tell: (what) => say('lab', what),
+    });
+    if (missing.length > 0) throw new MedicError('MEDIC_LAB_UNHEALTHY', `still missing: ${missing.join('; ')}`);
+    const { parts } = (await type.lab()).describe(labDir);
+    say('lab', `${parts.join(' ')} (${programs}), each on a machine of its own`, seconds(performance.now() - began));
+    const own = options.playbooks === undefined ? {} : { playbooks: resolve(options.playbooks) };
+    const running = await bringUpFleet({
+      ...{ home: options.home, stage: 'demo', labDir, configFile, temporal: null },
+      ...{ profile, reasoner: options.reasoner },
+      subjects: (await loadMedic(configFile)).subjects.map((subject) => ({ ...subject, ...own })),
+      ports: { temporal: options.temporalPort, ui: options.uiPort, metrics: options.metricsPort },
+      report: (event) => say('process', tellChildEvent(event)),
+    });
+    say('up', `temporal ${running.address} · ui ${running.uiUrl} · worker`, seconds(performance.now() - began));
+    const stop = () => running.stop().finally(() => end(labDir));
+    return { ...running, labDir, uiUrl: running.uiUrl ?? '', stop };
+  } catch (error) {
+    await end(labDir);
+    throw error;
+  }
+}

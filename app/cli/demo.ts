@@ -1,0 +1,184 @@
+import { writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { findFault } from '../../chaos/faults.js';
+import { openChaosJournal } from '../../chaos/journal.js';
+import { LAB_TYPES, labTypeNamed } from '../../chaos/labs.js';
+import { injectFault } from '../../chaos/run.js';
+import { ticketWorkflowId } from '../../src/domain/ids.js';
+import type { ProfileName } from '../../src/domain/profile.js';
+import { seconds } from '../../src/domain/render/story.js';
+import { isClosed } from '../../src/domain/ticket/phases.js';
+import { createArchive } from '../../src/evidence/archive.js';
+import { createTicketBook } from '../client/ticket-book.js';
+import { firstTicket, quietGate, watchedOnMachines } from '../eval/gates.js';
+import { patience } from '../eval/operator.js';
+import { bringUp } from '../instance/bring-up.js';
+import type { WorkerSettings } from '../worker/settings.js';
+import { orTooBusy, tellWhenBusy, timeTable } from './busy.js';
+import { wishOf } from './chaos.js';
+import { tellChildEvent } from './child-events.js';
+import { checkDemo } from './demo-checks.js';
+import { keepOpenTickets } from './demo-kept.js';
+import { type DemoEnd, type Say, sayEnd, sayHeading, sayOn } from './demo-lines.js';
+import { demoOnMachines, type RunningDemo } from './demo-machines.js';
+import { isWin, summarise, summariseQuiet } from './demo-summary.js';
+import { followTickets } from './demo-tickets.js';
+import { endOnSignals } from './end-on-signals.js';
+import { EXIT } from './exit-codes.js';
+import { checkReasoner, reasonerWords } from './reasoner.js';
+import type { Screen } from './screen.js';
+
+export interface DemoOptions {
+  readonly home: string;
+  /** Kind of service to break. Default: that of the fault. */
+  readonly subject?: string;
+  readonly fault: string;
+  readonly target?: string;
+  readonly reasoner: WorkerSettings['reasoner'];
+  readonly summary?: string;
+  /** A folder of knowledge to begin with. Absent: nothing is known, as of every new lab. */
+  readonly knowledge?: string;
+  readonly profile: ProfileName;
+  /** Nobody asked for it: a busy machine takes the slower one. */
+  readonly isUsualProfile?: boolean;
+  readonly stores: number;
+  /** On machines of their own, cared for as hosts of a user are. */
+  readonly machines?: boolean;
+  /** A folder with playbooks of the team: only with `machines`. */
+  readonly playbooks?: string;
+  readonly pdServer?: string;
+  readonly tikvServer?: string;
+  readonly temporalPort?: number;
+  readonly uiPort?: number;
+  readonly metricsPort?: number;
+}
+
+/**
+ * `medic demo`: a fresh lab, one fault, and Medic's whole way with it, live. On a terminal it stays up to explore;
+ * without one it ends, with 0 only if the end is the right one for this fault and the injector agrees.
+ */
+export async function demo(
+  wished: Omit<DemoOptions, 'fault'> & { readonly fault?: string },
+  screen: Screen,
+): Promise<number> {
+  const asked = { ...wished, fault: wished.fault ?? (await firstFault(wished.subject)) };
+  await checkDemo(asked);
+  await checkReasoner(asked.reasoner, { env: process.env, home: asked.home });
+  const { profile, why } = timeTable(asked);
+  const options = { ...asked, profile };
+  sayHeading({ ...options, reasoner: reasonerWords(options.reasoner, process.env) }, screen);
+  if (why) sayOn(screen)('busy', why);
+  let running: RunningDemo | null = null;
+  const signals = endOnSignals(screen, () => running && end(running, screen));
+  try {
+    running = await orTooBusy(start(options, sayOn(screen)));
+    tellWhenBusy(running, sayOn(screen));
+    const ended = await orTooBusy(runFault(options, running, screen));
+    sayEnd({ ...ended, running, home: options.home }, screen);
+    if (options.summary) writeFileSync(options.summary, `${JSON.stringify(ended.summary, null, 2)}\n`);
+    if (screen.isTty) await new Promise<never>(() => {});
+    return isWin(ended.summary) ? EXIT.ok : EXIT.notRemediated;
+  } finally {
+    signals.ignore();
+    if (running) await end(running, screen);
+  }
+}
+
+async function firstFault(subject: string = LAB_TYPES[0].name): Promise<string> {
+  const [first] = (await labTypeNamed(subject).lab()).faults;
+  return first?.name ?? 'none';
+}
+
+/** On a terminal people go on with their tickets, so what is kept is how they stand now. */
+async function end(running: RunningDemo, screen: Screen): Promise<void> {
+  const late = new Promise<never>((_, fail) => {
+    setTimeout(() => fail(new Error('nothing answered in time')), KEPT_WITHIN_MS).unref();
+  });
+  await Promise.race([keepOpenTickets(running), late]).catch((failure: Error) =>
+    screen.err(`open tickets could not be archived: ${failure.message}`),
+  );
+  await running.stop();
+}
+
+const KEPT_WITHIN_MS = 5_000;
+
+async function start(options: DemoOptions, say: Say): Promise<RunningDemo> {
+  const began = performance.now();
+  const { fault, type } = await findFault(options.fault, options.subject);
+  if (options.machines) return demoOnMachines(type, { ...options, shape: fault.wants }, say);
+  const kind = await type.lab();
+  await kind.fetch?.((what) => say('lab', what));
+  const running = await bringUp({
+    home: options.home,
+    stage: 'demo',
+    profile: options.profile,
+    type,
+    shape: { stores: options.stores, ...fault.wants },
+    reasoner: options.reasoner,
+    ...(options.knowledge !== undefined && { knowledgeDir: resolve(options.knowledge) }),
+    ports: { temporal: options.temporalPort, ui: options.uiPort, metrics: options.metricsPort },
+    report: (event) => say('process', tellChildEvent(event)),
+  });
+  const { parts, kind: how } = kind.describe(running.labDir);
+  say(
+    'up',
+    `temporal ${running.address} · ui ${running.uiUrl} · lab ${parts.join(' ')} (${how}) · worker`,
+    seconds(performance.now() - began),
+  );
+  return running;
+}
+
+/** A minute in `fast`, five in `real`: what is judged, and when, follows the samples. */
+const WAITED_SAMPLES = 60;
+
+async function runFault(
+  options: DemoOptions,
+  running: RunningDemo,
+  screen: Screen,
+): Promise<Pick<DemoEnd, 'summary' | 'brief'>> {
+  const say = sayOn(screen);
+  const { client } = running;
+  const { fault, type } = await findFault(options.fault, options.subject);
+  const { sampleMs } = type.watch[options.profile];
+  const quiet = await quietGate({
+    client,
+    type: options.machines ? watchedOnMachines(type) : type,
+    withinMs: WAITED_SAMPLES * sampleMs,
+  });
+  say('quiet', `nothing is violated, ${quiet.judged} invariants judged`, seconds(quiet.tookMs));
+  const { injection, confirmation } = await injectFault({
+    fault: options.fault,
+    labDir: running.labDir,
+    target: wishOf(options),
+    journal: openChaosJournal(join(running.home, 'chaos')),
+  });
+  const confirmedAt = new Date().toISOString();
+  say('fault', `${injection.fault} ${injection.target}: ${confirmation.seen}`, 't+0.0');
+  const { profile } = options;
+  const { rightEnd } = fault;
+  const truth = () => fault.truth(injection);
+  const withinMs = patience(rightEnd, type.watch[profile]);
+  const first = await firstTicket({ client, type, withinMs });
+  if (!first)
+    return {
+      summary: summariseQuiet({ fault: fault.name, rightEnd, profile, faultTruth: await truth() }),
+      brief: null,
+    };
+  const book = createTicketBook({ client: client, archive: createArchive({ home: running.home }) });
+  const isOver = async () => (await truth()) !== 'present';
+  const followed = await followTickets(first, {
+    ...{ client, book, screen, isOver },
+    ...{ start: confirmedAt, home: options.home },
+  });
+  const { ticket, phase } = followed;
+  // The lines at the end point into the archive. A ticket that ends writes it last.
+  if (isClosed(phase)) await client.workflow.getHandle(ticketWorkflowId(ticket)).result();
+  else await keepOpenTickets(running);
+  const status = await book.status(ticket);
+  const events = await book.trail(ticket);
+  const summary = summarise({
+    ...{ fault: fault.name, rightEnd, ticket, phase, confirmedAt, events, status, profile },
+    faultTruth: await truth(),
+  });
+  return { summary, brief: phase === 'escalated' ? status.brief : null };
+}

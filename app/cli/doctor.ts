@@ -1,0 +1,265 @@
+import { accessSync, constants, existsSync, statSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { labAt } from '../../chaos/labs.js';
+import { loadAgent } from '../../src/config/agent.js';
+import { loadBudget } from '../../src/config/budget.js';
+import type { KnownNames } from '../../src/config/check-names.js';
+import { loadPolicy } from '../../src/config/policy.js';
+import { MedicError } from '../../src/domain/errors.js';
+import { check, type Finding, fix, ok, unreachable, wordsOf } from '../../src/domain/finding.js';
+import { connectClient } from '../client/connection.js';
+import { contentFiles } from '../config/content.js';
+import { knownNames } from '../config/known-names.js';
+import { loadMedic, type MedicConfig } from '../config/medic.js';
+import { type RunningInstance, readInstance } from '../instance/process/instance.js';
+import { temporalCli } from '../instance/temporal-cli/provide.js';
+import { workflowBundlePath } from '../replay/replay.js';
+import { askHealth } from '../worker/ask-worker.js';
+import { configFile } from './config-file.js';
+import { approvalFindings } from './doctor/approvals.js';
+import { installationFindings } from './doctor/installation.js';
+import { noSubject, subjectFindings } from './doctor/subjects.js';
+import { workflowFindings } from './doctor/workflows.js';
+import { type EntranceOptions, enteredBy, enteredSubject } from './entrance.js';
+import { EXIT } from './exit-codes.js';
+import { printJson, type Screen } from './screen.js';
+import { printTable } from './table.js';
+import { typedCommand } from './typed-command.js';
+
+export interface DoctorOptions {
+  readonly home: string;
+  readonly config?: string;
+  /** Only files are checked. */
+  readonly offline?: boolean;
+  readonly json?: boolean;
+  /** Asks a model, for money: the one that is named, or the one that thinks first. */
+  readonly model?: string | true;
+}
+
+/** `medic doctor`: what is in order, and what to do about the rest. */
+export async function doctor(options: DoctorOptions & EntranceOptions, screen: Screen): Promise<number> {
+  const { home, json, model } = options;
+  const { policyFile, budgetFile, agentFile, ...files } = contentFiles();
+  const reach = options.offline ? 'files' : 'everything';
+  const known = await knownNames();
+  const read = await readMedic(options, known);
+  const findings: Finding[] = [
+    await check('node', () => process.versions.node),
+    await check('build', () => workflowBundlePath()),
+    await check('temporal cli', temporalCliWords),
+    await check('home', () => writable(home)),
+    ...(await readFile(
+      'policy',
+      () => loadPolicy(policyFile, known),
+      ({ sha256 }) => `${sha256.slice(0, 12)} policies/lab.yaml`,
+    )),
+    ...(await readFile(
+      'budget',
+      () => loadBudget(budgetFile, known),
+      ({ ceilings }) => `${ceilings.monthUsd} USD a month`,
+    )),
+    ...(await readFile(
+      'agent',
+      () => loadAgent(agentFile, known),
+      ({ name, version }) => `${name} ${version}`,
+    )),
+    ...read.findings,
+    ...approvalFindings(read.config),
+    ...(await policyFindings(read.config, known)),
+    ...(await playbookFindings(read.config)),
+    ...(await installationFindings({ home, config: read.config, files, env: process.env, reach })),
+    ...(model === undefined ? [] : [await askModel(home, model)]),
+    ...(await subjectFindings(read.config.subjects, reach)),
+    ...(reach === 'files' ? [] : await runningChecks(home)),
+  ];
+  if (json) printJson(screen, 'doctor', findings);
+  else
+    printTable(screen, {
+      heads: ['CHECK', 'STATE', 'SEEN'],
+      rows: findings.map((f) => [f.check, f.state, f.seen]),
+    });
+  if (findings.some((f) => f.state === 'unreachable')) return EXIT.connection;
+  return findings.some((f) => f.state === 'fix') ? EXIT.findings : EXIT.ok;
+}
+
+/** Loaded when it is asked for: the SDK of the API takes half a second. */
+async function askModel(home: string, model: string | true): Promise<Finding> {
+  const { modelFinding } = await import('./doctor/model.js');
+  return modelFinding(home, model === true ? null : model);
+}
+
+/** Only a Medic that starts Temporal itself needs one. */
+async function temporalCliWords(): Promise<string> {
+  if (process.env.TEMPORAL_CLI_PATH) return (await temporalCli()).path;
+  return temporalCli({ fetch: 'never' }).then(
+    ({ path }) => path,
+    () => 'none here yet: a start without TEMPORAL_ADDRESS fetches it',
+  );
+}
+
+/**
+ * A medic.yaml with a mistake is a finding; the other checks go on without it. A cluster of the command line takes the place of
+ * those that it names.
+ */
+async function readMedic(
+  options: DoctorOptions & EntranceOptions,
+  known: KnownNames,
+): Promise<{ config: MedicConfig; findings: Finding[] }> {
+  const entered = enteredBy('doctor', options);
+  const subject = entered && (await enteredSubject(entered.type.name, entered, 'doctor'));
+  const given = (config: MedicConfig) => (subject ? { ...config, subjects: [subject] } : config);
+  try {
+    const path = configFile(options.config);
+    const config = await loadMedic(path, known);
+    const isNone = !subject && config.subjects.length === 0;
+    return {
+      config: given(config),
+      findings: [
+        ...(path === null ? [] : [ok('medic.yaml', path), ...warned('medic.yaml', config)]),
+        ...(isNone ? [noSubject(path)] : []),
+      ],
+    };
+  } catch (error) {
+    if (!(error instanceof MedicError)) throw error;
+    return { config: given(await loadMedic(null)), findings: [fix('medic.yaml', wordsOf(error))] };
+  }
+}
+
+interface Read {
+  readonly warnings?: readonly string[];
+}
+
+/** What is read all the same: it has no effect, or not for long. */
+const warned = (name: string, { warnings = [] }: Read): Finding[] => warnings.map((warning) => fix(name, warning));
+
+async function readFile<T extends Read>(
+  name: string,
+  read: () => Promise<T>,
+  tell: (file: T) => string,
+): Promise<Finding[]> {
+  try {
+    const file = await read();
+    return [ok(name, tell(file)), ...warned(name, file)];
+  } catch (error) {
+    return [fix(name, wordsOf(error))];
+  }
+}
+
+/** Of each subject that has one; that one is missing is told with medic.yaml. */
+async function policyFindings({ subjects }: MedicConfig, known: KnownNames): Promise<Finding[]> {
+  const each = subjects.map(({ name, policy }) =>
+    policy === undefined || !existsSync(policy)
+      ? []
+      : readFile(
+          `${name} policy`,
+          () => loadPolicy(policy, known),
+          () => policy,
+        ),
+  );
+  return (await Promise.all(each)).flat();
+}
+
+/** The playbooks that medic.yaml names, and what their plays need. */
+async function playbookFindings({ subjects }: MedicConfig): Promise<Finding[]> {
+  const own = subjects.filter(({ playbooks }) => playbooks !== undefined);
+  return Promise.all(
+    own.map(({ name, type, playbooks: folder }) =>
+      check(`${name} playbooks`, async () => {
+        const { ansibleSearch, installedPlaybooks } = await import('../config/playbooks.js');
+        const found = (await installedPlaybooks({ type, folder })).filter(({ isShipped }) => !isShipped);
+        const words = `${found.length} of ${folder}`;
+        if (found.every(({ projects }) => projects.size === 0)) return words;
+        const { findAnsible } = await import('../../src/playbooks/ansible/program.js');
+        const ansible = await findAnsible(ansibleSearch(process.env));
+        if (ansible) return `${words}; ${ansible.version}`;
+        throw new MedicError('MEDIC_ANSIBLE_MISSING', `${words}: there is no Ansible for their plays`);
+      }),
+    ),
+  );
+}
+
+/** The home, or where it would be made. */
+function writable(home: string): string {
+  const folder = resolve(home);
+  let existing = folder;
+  while (!existsSync(existing)) existing = dirname(existing);
+  if (!statSync(existing).isDirectory()) throw new MedicError('MEDIC_HOME_UNWRITABLE', `${existing} is no folder`);
+  try {
+    accessSync(existing, constants.W_OK);
+  } catch {
+    throw new MedicError('MEDIC_HOME_UNWRITABLE', `cannot write in ${existing}`);
+  }
+  return folder;
+}
+
+async function runningChecks(home: string): Promise<Finding[]> {
+  try {
+    const instance = readInstance({ home });
+    return [
+      { check: 'instance', state: 'ok', seen: `pid ${instance.pid} since ${instance.since}` },
+      ...(await temporalFindings(instance)),
+      await workerFinding(instance),
+      await check('lab', () => reachLab(instance.labDir), 'unreachable'),
+    ];
+  } catch (error) {
+    if (!(error instanceof MedicError)) throw error;
+    return [
+      {
+        check: 'instance',
+        state: 'not running',
+        seen: `${error.message}. Start one with \`${typedCommand('up', home)}\`.`,
+      },
+    ];
+  }
+}
+
+interface Place {
+  readonly address: string;
+  readonly namespace: string;
+  readonly taskQueuePrefix: string;
+}
+
+/** The rest is asked only where a worker polls. */
+async function temporalFindings(instance: Place): Promise<Finding[]> {
+  const reached = await check('temporal', () => reachTemporal(instance), 'unreachable');
+  if (reached.state !== 'ok') return [reached];
+  const { client, connection } = await connectClient(instance);
+  try {
+    return [reached, ...(await workflowFindings(client, instance.taskQueuePrefix))];
+  } catch (error) {
+    return [reached, { check: 'workflows', state: 'unreachable', seen: wordsOf(error) }];
+  } finally {
+    await connection.close();
+  }
+}
+
+async function reachTemporal(instance: Place): Promise<string> {
+  const { client, connection } = await connectClient(instance);
+  try {
+    const { pollers } = await client.workflowService.describeTaskQueue({
+      namespace: instance.namespace,
+      taskQueue: { name: instance.taskQueuePrefix },
+      taskQueueType: 1,
+    });
+    if (!pollers?.length)
+      throw new Error(`${instance.address} answers, but no worker polls ${instance.taskQueuePrefix}`);
+    return `${instance.address}, ${pollers.length} poller(s)`;
+  } finally {
+    await connection.close();
+  }
+}
+
+async function workerFinding({ ports }: RunningInstance): Promise<Finding> {
+  const health = await askHealth(`http://127.0.0.1:${ports.metrics}`);
+  if (!health) return unreachable('worker', `nothing that is well answers on port ${ports.metrics}`);
+  if (!health.busy) return ok('worker', 'judges everything');
+  return { check: 'worker', state: 'busy', seen: `${health.busy}. What may only be late is not judged meanwhile` };
+}
+
+async function reachLab(dir: string | undefined): Promise<string> {
+  if (!dir) return 'the subject is no lab';
+  const nodes = await (await labAt(dir)).ps();
+  const bad = nodes.filter((node) => node.state !== 'running');
+  if (bad.length > 0) throw new Error(bad.map((node) => `${node.name} ${node.state}`).join(', '));
+  return `${nodes.length} nodes run`;
+}

@@ -1,0 +1,25 @@
+import { LAB_TYPES } from '../../../chaos/labs.js';
+import { type Finding, fix } from '../../../src/domain/finding.js';
+import { checkApprovers } from '../../../src/policy/approver-coverage.js';
+import type { Authority } from '../../../src/policy/authority.js';
+import type { MedicConfig } from '../../config/medic.js';
+
+const STATES = { complete: 'ok', partial: 'absent', broken: 'fix' } as const;
+
+/** Reports who may approve repairs, for each subject that can ask for approval. */
+export function approvalFindings({ subjects, authority }: MedicConfig): Finding[] {
+  if (subjects.length === 0) return labFindings(authority);
+  return subjects.flatMap(({ name, environment, autonomy }) => {
+    const coverage = checkApprovers(authority, { subject: name, environment, autonomy });
+    return coverage ? [{ check: `${name} approvals`, state: STATES[coverage.kind], seen: coverage.message }] : [];
+  });
+}
+
+/** medic.yaml does not say which lab will run, so it is a mistake only if approvals work in none of them. */
+function labFindings(authority: Authority): Finding[] {
+  const labs = LAB_TYPES.map(({ name }) =>
+    checkApprovers(authority, { subject: name, environment: 'lab', autonomy: 'playbooks' }),
+  );
+  const [first] = labs;
+  return first && labs.every((coverage) => coverage?.kind === 'broken') ? [fix('lab approvals', first.message)] : [];
+}

@@ -1,0 +1,40 @@
+import { type Finding, fix, ok } from '../../../src/domain/finding.js';
+import { listMissingSources } from '../../../src/subject/coverage.js';
+import type { OpenSubject } from '../../../src/subject/type.js';
+import { typeNamed } from '../../../subjects/registry.js';
+import { openHosts } from '../../config/hosts.js';
+import type { FleetSubject } from '../../config/subject.js';
+
+/** Takes one sample as the worker would, and reports the checks and sources that gave no result. */
+export async function coverageFinding(subject: FleetSubject): Promise<Finding> {
+  const { env } = process;
+  const open = await typeNamed(subject.type).open(subject, {
+    profile: 'real',
+    hosts: openHosts(subject.hosts, env),
+    env,
+    memory: { read: async () => null, write: async () => {} },
+    warn: () => {},
+    now: Date.now,
+    isAsked: true,
+  });
+  try {
+    return describeCoverage(open, await open.eyes.observe('vitals'));
+  } finally {
+    await open.eyes.close();
+  }
+}
+
+function describeCoverage(open: OpenSubject, picture: unknown): Finding {
+  const check = `${open.subject.name} coverage`;
+  const sources = listMissingSources(open, picture);
+  if (sources.length === 0) return ok(check, 'every source can be read');
+  const seen = `no data from ${sources.map(({ name, reason }) => `${name} (${reason})`).join('; ')}`;
+  const unknownCore = open.subject.invariants.filter((invariant) => {
+    if (invariant.use !== 'files' || invariant.optional) return false;
+    const { known, unavailable } = invariant.check(picture);
+    return !known && !unavailable;
+  });
+  if (unknownCore.length === 0 || sources.every(({ unavailable }) => unavailable))
+    return { check, state: 'absent', seen };
+  return fix(check, `cannot check ${unknownCore.map(({ name }) => name).join(', ')}: ${seen}`);
+}

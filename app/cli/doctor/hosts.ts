@@ -1,0 +1,24 @@
+import { type Finding, fix, ok, unreachable } from '../../../src/domain/finding.js';
+import { collect, whyNoExit } from '../../../src/host/collect.js';
+import type { HostSettings, SubjectSettings } from '../../../src/subject/settings.js';
+import { askAccess, readAccess } from '../../../subjects/shared/processes/access.js';
+import { type WayDeps, wayTo } from '../../config/hosts.js';
+
+const WITHIN_MS = 15_000;
+const MAX_BYTES = 64 * 1024;
+
+/** What the hosts of a subject let Medic read, one line each. A host without a transport is not asked. */
+export const hostFindings = (subject: Pick<SubjectSettings, 'name' | 'hosts'>, deps: WayDeps): Promise<Finding[]> =>
+  Promise.all(subject.hosts.map((host) => hostFinding(`${subject.name} host ${host.name}`, host, deps)));
+
+async function hostFinding(check: string, host: HostSettings, deps: WayDeps): Promise<Finding> {
+  const way = wayTo(host, deps);
+  if (way === null) return ok(check, 'not asked: transport none');
+  const request = { command: askAccess(host), timeoutMs: WITHIN_MS, maxBytes: MAX_BYTES };
+  const { outcome, output } = await collect(way, request);
+  const failure = whyNoExit(outcome);
+  if (failure !== null) return unreachable(check, failure);
+  const { seen, advice } = readAccess(host, output);
+  const words = seen.join(', ');
+  return advice === null ? ok(check, words) : fix(check, `${words}: ${advice}`);
+}

@@ -1,0 +1,123 @@
+import { existsSync } from 'node:fs';
+import { statfs } from 'node:fs/promises';
+import { connect } from 'node:net';
+import { dirname, resolve } from 'node:path';
+import { loadModels } from '../../../src/config/models.js';
+import type { NotifyTarget } from '../../../src/config/notify.js';
+import { loadPrompt } from '../../../src/config/prompt.js';
+import { readSecret, type SecretSource } from '../../../src/config/secret-source.js';
+import { check, type Finding, fix, ok, unreachable, wordsOf } from '../../../src/domain/finding.js';
+import { temporalOf } from '../../client/temporal-env.js';
+import type { MedicConfig } from '../../config/medic.js';
+import { answers } from '../../instance/process/dev-server.js';
+import { type Reach, secretCheck } from './secrets.js';
+
+type Env = Readonly<Record<string, string | undefined>>;
+
+/** Where what a ticket saw is kept for years. */
+const LEAST_FREE_BYTES = 1024 ** 3;
+const KNOCK_MS = 5_000;
+
+/** What people have to provide: files, secrets, ways to others. Nobody is told anything by it. */
+export async function installationFindings({
+  home,
+  config,
+  files,
+  env,
+  reach,
+}: {
+  readonly home: string;
+  readonly config: MedicConfig;
+  readonly files: { readonly modelsFile: string; readonly systemPromptFile: string };
+  readonly env: Env;
+  readonly reach: Reach;
+}): Promise<Finding[]> {
+  return [
+    await evidenceFinding(home),
+    await check('models', async () => `${(await loadModels(files.modelsFile)).use} of agents/models.yaml`),
+    await check('prompt', async () => {
+      await loadPrompt(files.systemPromptFile);
+      return 'agents/prompts/system.md';
+    }),
+    ok(
+      'model key',
+      env.ANTHROPIC_API_KEY ? 'ANTHROPIC_API_KEY is set' : 'ANTHROPIC_API_KEY is not set: the rules reason',
+    ),
+    ...(reach === 'files' ? [] : await temporalFindings(env)),
+    ...(await Promise.all(config.notify.map((target) => targetFinding(target, env, reach)))),
+    ...(config.intake ? [await secretFinding('intake', config.intake.token, env, reach)] : []),
+  ];
+}
+
+async function evidenceFinding(home: string): Promise<Finding> {
+  let folder = resolve(home);
+  while (!existsSync(folder)) folder = dirname(folder);
+  const { bavail, bsize } = await statfs(folder);
+  const free = bavail * bsize;
+  const words = `${(free / 1024 ** 3).toFixed(1)} GiB free`;
+  return free < LEAST_FREE_BYTES
+    ? fix('evidence store', `${words}: make room, or move the home`)
+    : ok('evidence store', words);
+}
+
+async function temporalFindings(env: Env): Promise<Finding[]> {
+  const place = temporalOf(env);
+  if (place === null) return [];
+  const words = `${place.address}, namespace ${place.namespace}`;
+  if (await answers(place)) return [ok('TEMPORAL_ADDRESS', words)];
+  return [unreachable('TEMPORAL_ADDRESS', `${words} does not answer: check the address, the namespace, TLS and key`)];
+}
+
+const secretFinding = (name: string, source: SecretSource, env: Env, reach: Reach): Promise<Finding> =>
+  secretCheck(name, reach, async () => {
+    await readSecret(source, env);
+    return `its token is in ${source.env ?? source.file}`;
+  });
+
+async function targetFinding(target: NotifyTarget, env: Env, reach: Reach): Promise<Finding> {
+  const name = `notify ${target.name}`;
+  if (reach === 'files')
+    return secretCheck(name, reach, async () => {
+      await addressOf(target, env);
+      return 'its secret can be read';
+    });
+  try {
+    const address = await addressOf(target, env);
+    if (!URL.canParse(address)) return fix(name, 'its secret is no address');
+    const url = new URL(address);
+    const port = url.port || (url.protocol === 'https:' ? '443' : '80');
+    const why = await whyClosed(url.hostname.replace(/^\[(.*)\]$/, '$1'), Number(port));
+    const place = `${url.hostname}:${port}`;
+    return why === null
+      ? ok(name, `${place} open; \`./medic notify test\` sends one`)
+      : unreachable(name, `${place} ${why}`);
+  } catch (error) {
+    return fix(name, wordsOf(error));
+  }
+}
+
+/** Opens a connection and closes it again without a word; `null`: it was open. */
+function whyClosed(host: string, port: number): Promise<string | null> {
+  const socket = connect({ host, port, timeout: KNOCK_MS });
+  return new Promise<string | null>((resolve) => {
+    socket.once('connect', () => resolve(null));
+    socket.once('timeout', () => resolve(`no connection within ${KNOCK_MS} ms`));
+    socket.once('error', ({ code, message }: NodeJS.ErrnoException) =>
+      resolve(code === 'ECONNREFUSED' ? 'connection refused' : message),
+    );
+  }).finally(() => socket.destroy());
+}
+
+/** With its secret read, whether it is needed for the address or not. */
+async function addressOf(target: NotifyTarget, env: Env): Promise<string> {
+  switch (target.type) {
+    case 'slack':
+      return readSecret(target.address, env);
+    case 'webhook':
+      await readSecret(target.secret, env);
+      return target.url;
+    case 'pagerduty':
+      await readSecret(target.routingKey, env);
+      return target.url;
+  }
+}

@@ -1,0 +1,88 @@
+import { randomUUID } from 'node:crypto';
+import Anthropic from '@anthropic-ai/sdk';
+import { loadModels } from '../../../src/config/models.js';
+import type { BudgetPort } from '../../../src/domain/budget/reservation.js';
+import type { ModelCall } from '../../../src/domain/diagnosis/next-step.js';
+import { MedicError } from '../../../src/domain/errors.js';
+import { type Finding, fix, ok, unreachable, wordsOf } from '../../../src/domain/finding.js';
+import { ticketId } from '../../../src/domain/ids.js';
+import { fetchOutside } from '../../../src/host/through-proxy.js';
+import { paidCall } from '../../../src/reasoner/claude/paid-call.js';
+import { requestOf } from '../../../src/reasoner/claude/request.js';
+import { createSettling } from '../../../src/reasoner/claude/settling.js';
+import { BudgetRefusal, ModelFailure } from '../../../src/reasoner/model-failure.js';
+import { SUBJECT_TYPES } from '../../../subjects/registry.js';
+import { type ContentFiles, contentFiles } from '../../config/content.js';
+import { currentPrompt } from '../../worker/claude.js';
+import { budgetOfSession } from '../instance-budget.js';
+import { withSession } from '../session.js';
+
+const CHECK = 'model';
+
+/** The answer does not matter, only that there is one. */
+const MAX_TOKENS = 1_000;
+const QUESTION = 'This is a check of the connection, there is no ticket. Call `escalate` with the word "ready".';
+
+/**
+ * One paid call with the tools, the prompt and the settings of a ticket, so that whatever the API would refuse to a ticket
+ * is refused here. It counts in the budget of the home.
+ *
+ * @param model - `null`: the one that thinks first by agents/models.yaml
+ */
+export async function modelFinding(home: string, model: string | null): Promise<Finding> {
+  if (!process.env.ANTHROPIC_API_KEY) return fix(CHECK, 'ANTHROPIC_API_KEY is not set: the rules reason');
+  const files = contentFiles();
+  try {
+    const { call, name } = await withSession({ home }, (session) =>
+      ask({ model, files, budget: budgetOfSession(session, home) }),
+    );
+    return ok(CHECK, `${name} answers, within ${(call.durationMs / 1_000).toFixed(1)} s, for ${call.usd.toFixed(4)} $`);
+  } catch (error) {
+    if (error instanceof ModelFailure && error.kind === 'retry') return unreachable(CHECK, error.message);
+    if (error instanceof ModelFailure || error instanceof BudgetRefusal)
+      return fix(CHECK, `${error.message}; until then tickets go to the fallback model, or to the rules`);
+    if (error instanceof MedicError) return fix(CHECK, wordsOf(error));
+    throw error;
+  }
+}
+
+interface Asking {
+  readonly model: string | null;
+  readonly files: ContentFiles;
+  readonly budget: BudgetPort;
+}
+
+async function ask({ model, files, budget }: Asking): Promise<{ readonly name: string; readonly call: ModelCall }> {
+  const subject = await SUBJECT_TYPES[0].knowledge();
+  const [models, prompt] = await Promise.all([
+    loadModels(files.modelsFile),
+    currentPrompt({ files, subject, hosts: [] }),
+  ]);
+  const name = model ?? models.use;
+  const calls: ModelCall[] = [];
+  const message = await paidCall(
+    {
+      ...models,
+      client: new Anthropic({ maxRetries: 0, timeout: models.callTimeoutMs, fetch: fetchOutside }),
+      reserve: budget.reserve,
+      settle: createSettling(budget),
+      now: Date.now,
+    },
+    {
+      request: requestOf(
+        { model: name, maxTokens: MAX_TOKENS, effort: models.effort },
+        { prompt, room: 1, messages: [{ role: 'user', content: [{ type: 'text', text: QUESTION }] }] },
+      ),
+      payer: {
+        id: `doctor-${randomUUID()}`,
+        ticket: ticketId('doctor', Math.ceil(Date.now() / 1_000)),
+        agent: 'doctor',
+      },
+      promptSha: prompt.sha256,
+      signal: undefined,
+      remember: (call) => calls.push(call),
+    },
+  );
+  if (message.stop_reason === 'refusal') throw new ModelFailure('refusal', `${name} declined to answer`);
+  return { name, call: calls[0] as ModelCall };
+}

@@ -1,0 +1,16 @@
+import { MedicError } from '../../../src/domain/errors.js';
+import { type Finding, fix, ok, wordsOf } from '../../../src/domain/finding.js';
+
+/** `files`: nothing is connected to, and secrets may be on another machine, as in CI. */
+export type Reach = 'everything' | 'files';
+
+/** What `look` says is in order; a secret that is missing has to be mended only where Medic runs. */
+export async function secretCheck(name: string, reach: Reach, look: () => Promise<string>): Promise<Finding> {
+  try {
+    return ok(name, await look());
+  } catch (error) {
+    if (reach === 'files' && error instanceof MedicError && error.code === 'MEDIC_SECRET_MISSING')
+      return { check: name, state: 'absent', seen: `${error.message} is not here; it has to be where Medic runs` };
+    return fix(name, wordsOf(error));
+  }
+}

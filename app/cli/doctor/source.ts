@@ -1,0 +1,51 @@
+import { existsSync } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type Finding, fix, ok } from '../../../src/domain/finding.js';
+import type { Host } from '../../../src/host/host.js';
+import { createOwnHost } from '../../../src/host/own-host.js';
+import { short } from '../../../src/source/deployed.js';
+import { createGitHost } from '../../../src/source/git-host.js';
+import { askHead, askMissing, askRunning } from '../../../src/source/revisions.js';
+import type { SourceSettings } from '../../../src/subject/settings.js';
+import { openHosts } from '../../config/hosts.js';
+import type { FleetSubject } from '../../config/subject.js';
+import type { Reach } from './secrets.js';
+
+/** Whether the source of a subject can be read, and which revision runs. Where only files count, nobody is asked for that. */
+export async function sourceFindings(subject: FleetSubject, reach: Reach): Promise<readonly Finding[]> {
+  const { name, source, hosts } = subject;
+  if (!source) return [];
+  const check = `${name} source`;
+  if (reach === 'files' && !existsSync(source.repository))
+    return [{ check, state: 'absent', seen: `${source.repository} is not here; it has to be where Medic runs` }];
+  const { env } = process;
+  const dir = await mkdtemp(join(tmpdir(), 'medic-source-'));
+  const git = createGitHost({
+    repository: source.repository,
+    dir: join(dir, 'view'),
+    path: env.PATH || '/usr/bin:/bin',
+  });
+  const host = source.on === undefined ? createOwnHost({ env }) : openHosts(hosts, env).get(source.on);
+  try {
+    if (reach === 'files' || !host) return [ok(check, `${source.repository} at ${short(await askHead(git))}`)];
+    return [await runningFinding(check, source, { host, git })];
+  } catch (error) {
+    return [fix(check, (error as Error).message)];
+  } finally {
+    await rm(dir, { recursive: true, force: true });
+  }
+}
+
+async function runningFinding(
+  check: string,
+  source: SourceSettings,
+  places: { readonly host: Host; readonly git: Host },
+): Promise<Finding> {
+  const running = await askRunning(source, places);
+  const missing = await askMissing(source, running[0] as string, places.git);
+  const words = `${running.map(short).join(' and ')} runs`;
+  if (missing.length > 0) return fix(check, `${words}, which has no ${missing.join(', ')}`);
+  return ok(check, source.deploy === undefined ? `${words}; without \`deploy\` nothing is rolled back` : words);
+}

@@ -1,0 +1,46 @@
+import type { Finding } from '../../../src/domain/finding.js';
+import type { HostSettings } from '../../../src/subject/settings.js';
+import type { FleetSubject } from '../../config/subject.js';
+import { meetDeps, onboardingOf } from '../entrance.js';
+import { coverageFinding } from './coverage.js';
+import { hostFindings } from './hosts.js';
+import { type Reach, secretCheck } from './secrets.js';
+import { sourceFindings } from './source.js';
+import { toolFindings } from './tools.js';
+
+/** What there is of each subject: itself and its hosts, or, where only files count, what it is reached with. */
+export async function subjectFindings(subjects: readonly FleetSubject[], reach: Reach): Promise<Finding[]> {
+  const each = await Promise.all(
+    subjects.map(async (subject) => [
+      ...(reach === 'files' ? [await credentialsFinding(subject)] : await examined(subject)),
+      ...(await sourceFindings(subject, reach)),
+      ...(reach === 'files' ? [] : await toolFindings(subject)),
+    ]),
+  );
+  return each.flat();
+}
+
+/** Nothing is cared for but the lab; said, because a file that is not found looks the same. */
+export const noSubject = (path: string | null): Finding => ({
+  check: 'subjects',
+  state: 'absent',
+  seen: `${path ?? 'no medic.yaml, which'} names no cluster: \`up\` cares for a lab. Begin with \`./medic init\``,
+});
+
+const credentialsFinding = (subject: FleetSubject): Promise<Finding> =>
+  secretCheck(`${subject.name} access`, 'files', async () => {
+    await (await onboardingOf(subject.type)).credentials(subject, meetDeps());
+    return 'certificates and tokens can be read';
+  });
+
+async function examined(subject: FleetSubject): Promise<readonly Finding[]> {
+  const { env } = process;
+  const hosts: readonly HostSettings[] = subject.hosts;
+  const [service, ofHosts] = await Promise.all([
+    (await onboardingOf(subject.type)).examine(subject, meetDeps()),
+    hostFindings({ name: subject.name, hosts }, { path: env.PATH || '/usr/bin:/bin', env }),
+  ]);
+  // A service that cannot be read is already reported, and a second attempt would only wait for the same timeouts.
+  const isReadable = service.some(({ state }) => state === 'ok');
+  return [...service, ...(isReadable ? [await coverageFinding(subject)] : []), ...ofHosts];
+}

@@ -1,0 +1,18 @@
+import { type Finding, fix, ok } from '../../../src/domain/finding.js';
+import { openTools } from '../../../src/tools/open.js';
+import type { Tool } from '../../../src/tools/tool.js';
+import type { FleetSubject } from '../../config/subject.js';
+
+/** Whether what can be asked beside a subject answers as it should. Nothing of it is needed to watch the subject. */
+export const toolFindings = ({ name, tools = {} }: FleetSubject): Promise<readonly Finding[]> =>
+  Promise.all(openTools(tools, process.env).map((tool) => toolFinding(`${name} ${tool.name}`, tool)));
+
+async function toolFinding(name: string, tool: Tool): Promise<Finding> {
+  try {
+    return ok(name, await tool.examine());
+  } catch (error) {
+    return fix(name, (error as Error).message);
+  } finally {
+    await tool.close();
+  }
+}

@@ -1,0 +1,27 @@
+import type { Client } from '@temporalio/client';
+import { type Finding, fix, ok } from '../../../src/domain/finding.js';
+import { listed } from '../../../src/domain/monitor/oversight.js';
+import { allSettled } from '../../client/all-settled.js';
+import { stuckWorkflows } from '../../client/stuck-workflows.js';
+import { readWatchers, type Watcher } from '../../client/watchers.js';
+
+/** What a worker that polls may fail in nevertheless: subjects that nobody looks at, workflows that cannot go on. */
+export async function workflowFindings(client: Client, taskQueue: string): Promise<Finding[]> {
+  const [watched, stuck] = await allSettled([patrols(client, taskQueue), stuckWorkflows({ client, taskQueue })]);
+  return [watched, stuck ? fix('workflows', stuck.text.replace(/\n+/g, '. ')) : ok('workflows', 'all go on')];
+}
+
+async function patrols(client: Client, taskQueue: string): Promise<Finding> {
+  const all = await readWatchers(client, taskQueue);
+  const blind = all.filter(({ by }) => by === null).map(({ subject }) => subject);
+  if (blind.length > 0) return fix('watched', `nobody watches ${listed(blind)} (${blind.length} of ${all.length})`);
+  const many = `${all.length} ${all.length === 1 ? 'subject' : 'subjects'}`;
+  const workers = perWorker(all);
+  return ok('watched', workers.length > 1 ? `${many}: ${workers.join(', ')}` : many);
+}
+
+/** `12 by 4711@east-1`, by name. */
+function perWorker(watchers: readonly Watcher[]): string[] {
+  const names = watchers.map(({ by }) => by ?? '').sort();
+  return [...new Set(names)].map((name) => `${names.filter((each) => each === name).length} by ${name}`);
+}

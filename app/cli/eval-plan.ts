@@ -1,0 +1,101 @@
+import { availableParallelism } from 'node:os';
+import { dirname, resolve } from 'node:path';
+import { LAB_TYPES, labTypeNamed } from '../../chaos/labs.js';
+import { agentFile, loadAgent } from '../../src/config/agent.js';
+import { loadPrompt } from '../../src/config/prompt.js';
+import { readConfigText } from '../../src/config/yaml-file.js';
+import { MedicError } from '../../src/domain/errors.js';
+import { contentWith } from '../config/content.js';
+import { loadMedic } from '../config/medic.js';
+import { type KnownFaults, parseCampaign } from '../eval/campaign-file.js';
+import { type CampaignFiles, createCampaign, openCampaign } from '../eval/files.js';
+import { type Campaign, tellLikeness } from '../eval/scoring/campaign.js';
+import { configFile } from './config-file.js';
+import { meetDeps, onboardingOf } from './entrance.js';
+import { checkReasoner } from './reasoner.js';
+import type { Screen } from './screen.js';
+import { VERSION } from './version.js';
+
+export interface PlanOptions {
+  readonly home: string;
+  /** A medic.yaml: labs are to be like a service in it. */
+  readonly like?: string;
+  /** Which one, where it has several. */
+  readonly subject?: string;
+}
+
+/** Reads a campaign, and whatever it depends on, before anything is begun. Throws `MEDIC_CONFIG_*`, `MEDIC_EVAL_*`, `MEDIC_MODEL_*`. */
+export async function beginCampaign(
+  file: string,
+  { home, like, subject }: PlanOptions,
+  screen: Screen,
+): Promise<CampaignFiles> {
+  const { text } = await readConfigText(file);
+  const asked = await withPrograms(parseCampaign({ path: file, text }, await knownFaults()), dirname(file));
+  const prompts: Record<string, string> = {};
+  for (const { name, prompt } of asked.arms)
+    if (prompt !== undefined) prompts[name] = await readPrompt(resolve(dirname(file), prompt));
+  await checkArms(asked, home);
+  const campaign = like === undefined ? asked : { ...asked, like: await lookAt(asked, { like, subject }) };
+  if (campaign.like) screen.err(`labs like ${tellLikeness(campaign.like)}`);
+  const conditions = {
+    ...{ begun: new Date().toISOString(), medic: VERSION },
+    ...{ cores: availableParallelism(), node: process.version },
+  };
+  return createCampaign(home, campaign, { conditions, prompts });
+}
+
+export async function knownFaults(): Promise<ReadonlyMap<string, KnownFaults>> {
+  const known = LAB_TYPES.map(async (type) => {
+    const { faults, decoys } = await type.lab();
+    return [type.name, { faults: faults.map(({ name }) => name), decoys }] as const;
+  });
+  return new Map(await Promise.all(known));
+}
+
+/** With their whole paths, once they are known to run: it may be resumed from any folder. */
+async function withPrograms(campaign: Campaign, folder: string): Promise<Campaign> {
+  if (campaign.lab === 'local') return campaign;
+  const machines = await (await labTypeNamed(campaign.subject).lab()).machines?.();
+  if (!machines)
+    throw new MedicError('MEDIC_USAGE', `there is no lab of machines for ${campaign.subject}`, 'Set `lab: local`.');
+  if (!campaign.programs) return campaign;
+  const named = Object.entries(campaign.programs);
+  const programs = Object.fromEntries(named.map(([name, file]) => [name, resolve(folder, file)]));
+  machines.checkPrograms(programs);
+  return { ...campaign, programs };
+}
+
+/** Its text, once it is known to be a prompt. */
+async function readPrompt(file: string): Promise<string> {
+  const { agentFile: agent } = await contentWith(file);
+  await (agent === undefined ? loadPrompt : loadAgent)(file);
+  return (await readConfigText(agentFile(file))).text;
+}
+
+/** What would make trials say nothing. Throws `MEDIC_MODEL_*`, `MEDIC_EVAL_UNKNOWN`. */
+export async function checkArms({ arms }: Campaign, home: string): Promise<void> {
+  for (const { operator, model, answersOf } of arms) {
+    if (operator === 'claude')
+      await checkReasoner({ kind: operator, ...(model && { model }) }, { env: process.env, home });
+    if (answersOf !== undefined) openCampaign(home, answersOf.split('/')[0] ?? '');
+  }
+}
+
+async function lookAt(
+  { subject: type }: Campaign,
+  { like, subject: name }: Required<Pick<PlanOptions, 'like'>> & Pick<PlanOptions, 'subject'>,
+): Promise<NonNullable<Campaign['like']>> {
+  const { subjects } = await loadMedic(configFile(like));
+  const alike = subjects.filter((one) => one.type === type && (name === undefined || one.name === name));
+  const [found, another] = alike;
+  if (!found || another) {
+    const there = (found ? alike : subjects).map((one) => `${one.name} (${one.type})`).join(', ') || 'none';
+    const missing = name === undefined ? type : `${type} named ${name}`;
+    const what = found ? `has several that could be meant: ${there}` : `has no ${missing}; there are ${there}`;
+    throw new MedicError('MEDIC_USAGE', `${like} ${what}`, 'Name one by `--subject NAME`.');
+  }
+  const likeness = (await onboardingOf(type)).likeness;
+  if (!likeness) throw new MedicError('MEDIC_USAGE', `there is no lab that could be like a ${type}`);
+  return { name: found.name, ...(await likeness(found, meetDeps())) };
+}

@@ -1,0 +1,148 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { readExported } from '../eval/exported.js';
+import { type CampaignFiles, campaignNames, createCampaign, evalHome, openCampaign } from '../eval/files.js';
+import { csvOf, reportOf, scoresIn } from '../eval/report.js';
+import { compareScores } from '../eval/scoring/compare.js';
+import type { Score } from '../eval/scoring/scores.js';
+import type { Interval } from '../eval/scoring/wilson.js';
+import { age } from './age.js';
+import { EXIT } from './exit-codes.js';
+import { jsonText, printJson, type Screen } from './screen.js';
+import { printTable } from './table.js';
+
+export interface EvalOptions {
+  readonly home: string;
+  readonly json?: boolean;
+}
+
+/** `medic eval status [NAME]` */
+export async function evalStatus(
+  name: string | undefined,
+  { home, json }: EvalOptions,
+  screen: Screen,
+): Promise<number> {
+  const all = (name === undefined ? campaignNames(home) : [name]).map((one) => openCampaign(home, one));
+  const rows = all.map((files) => ({
+    ...{ name: files.campaign.name, trials: files.trials.length, ended: files.records().length },
+    restMs: restMs(files),
+    arms: scoresIn(files).arms.map(({ arm, wins, leftAlone }) => ({ arm, wins, leftAlone })),
+  }));
+  if (json) printJson(screen, 'evaluations', { campaigns: rows });
+  else if (name !== undefined) for (const files of all) printScores(files, screen);
+  else
+    printTable(screen, {
+      heads: ['CAMPAIGN', 'ENDED', 'REST', 'WON'],
+      rows: rows.map(({ name: of, trials, ended, restMs: ms, arms }) => [
+        of,
+        `${ended} of ${trials}`,
+        ms ? age(ms) : '-',
+        arms.map(({ arm, wins }) => `${arm} ${wins.wins} of ${wins.of}`).join(', '),
+      ]),
+    });
+  return EXIT.ok;
+}
+
+/** How long the rest takes, by how long the trials took so far; `null`: none has told that yet. */
+function restMs({ campaign, trials, records }: CampaignFiles): number | null {
+  const ended = records();
+  const took = ended.flatMap((record) => (record.kind === 'judged' ? [record.wholeMs] : []));
+  if (took.length === 0) return null;
+  const eachMs = took.reduce((sum, ms) => sum + ms, 0) / took.length / (campaign.parallel ?? 1);
+  return Math.round((trials.length - ended.length) * eachMs);
+}
+
+/** `3 left, about 4 m`; empty when none is left. */
+export function restWords(files: CampaignFiles): string {
+  const left = files.trials.length - files.records().length;
+  const ms = restMs(files);
+  return left === 0 ? '' : `${left} left${ms === null ? '' : `, about ${age(ms)}`}`;
+}
+
+export function printScores(files: CampaignFiles, screen: Screen): void {
+  const { arms, faults, voids } = scoresIn(files);
+  for (const { arm, wins, leftAlone, lift } of arms) {
+    const alone = leftAlone.of === 0 ? '' : `; without a fault ${scoreWords(leftAlone)} left alone`;
+    screen.out(`${arm}: ${scoreWords(wins)} as they should${alone}`);
+    if (lift) screen.out(`${arm}: mended more often than by itself by ${intervalWords(lift)}`);
+  }
+  if (voids.length > 0) screen.out(`${voids.length} trials say nothing: ${voids[0]?.why}`);
+  screen.out('');
+  printTable(screen, {
+    heads: ['FAULT', 'OPERATOR', 'WON', '95 %', 'PROVEN'],
+    rows: faults.map(({ fault, arm, score, provenMs }) => [
+      ...[fault, arm, `${score.wins} of ${score.of}`, intervalWords(score.interval)],
+      provenMs === null ? '-' : `${(provenMs / 1000).toFixed(1)} s`,
+    ]),
+  });
+}
+
+const scoreWords = ({ wins, of, interval }: Score): string =>
+  of === 0 ? 'none tried' : `${wins} of ${of} (${intervalWords(interval)})`;
+
+const intervalWords = ({ low, high }: Interval): string => `${Math.round(100 * low)} to ${Math.round(100 * high)} %`;
+
+/** JSON and CSV stay in the campaign's folder: beside `out` they might replace files of the user. */
+export async function writeReport(files: CampaignFiles, home: string, out?: string): Promise<string> {
+  const stem = join(evalHome(home), files.campaign.name, 'report');
+  const file = out ?? `${stem}.html`;
+  writeFileSync(file, await reportOf(files));
+  writeFileSync(`${stem}.json`, `${exportOf(files)}\n`);
+  writeFileSync(`${stem}.csv`, csvOf(files.records()));
+  return file;
+}
+
+const exportOf = (files: CampaignFiles): string =>
+  jsonText('evaluation', {
+    ...{ campaign: files.campaign, conditions: files.conditions, prompts: files.prompts() },
+    ...{ scores: scoresIn(files), trials: files.records() },
+  });
+
+/** `medic eval report NAME [--out FILE]` */
+export async function evalReport(
+  name: string,
+  { home, out }: EvalOptions & { readonly out?: string },
+  screen: Screen,
+): Promise<number> {
+  screen.out(await writeReport(openCampaign(home, name), home, out));
+  return EXIT.ok;
+}
+
+/** `medic eval export NAME [--csv]`: everything that was measured, to stdout. */
+export async function exportEval(
+  name: string,
+  { home, csv }: EvalOptions & { readonly csv?: boolean },
+  screen: Screen,
+): Promise<number> {
+  const files = openCampaign(home, name);
+  if (csv) screen.part(csvOf(files.records()));
+  else screen.out(exportOf(files));
+  return EXIT.ok;
+}
+
+/** `medic eval import FILE`: one that was exported, to be read, compared or gone on with here. */
+export async function importEval(file: string, { home }: EvalOptions, screen: Screen): Promise<number> {
+  const { campaign, conditions, prompts, trials } = await readExported(file);
+  const files = createCampaign(home, campaign, { conditions, prompts });
+  for (const record of trials) files.save(record);
+  screen.out(`${campaign.name}: ${trials.length} of ${files.trials.length} trials`);
+  return EXIT.ok;
+}
+
+/** `medic eval compare BEFORE AFTER [--fail-if worse]`: exit 3 when the gate shuts. */
+export async function compareEvals(
+  before: string,
+  after: string,
+  { home, json, failIf }: EvalOptions & { readonly failIf?: 'worse' },
+  screen: Screen,
+): Promise<number> {
+  const [old, now] = [before, after].map((name) => scoresIn(openCampaign(home, name)));
+  const compared = old && now ? compareScores(old, now) : [];
+  if (json) printJson(screen, 'comparison', { before, after, compared });
+  else
+    printTable(screen, {
+      heads: ['OPERATOR', 'WHAT', 'SAYS', 'BY'],
+      rows: compared.map(({ arm, what, says, by }) => [arm, what, says, intervalWords(by)]),
+    });
+  return failIf && compared.some(({ says }) => says === failIf) ? EXIT.findings : EXIT.ok;
+}

@@ -1,0 +1,77 @@
+import { resolve } from 'node:path';
+import { labTypeNamed } from '../../chaos/labs.js';
+import { runCampaign } from '../eval/campaign.js';
+import { type CampaignFiles, openCampaign } from '../eval/files.js';
+import type { TrialRecord } from '../eval/scoring/record.js';
+import { isWin } from '../eval/scoring/verdict.js';
+import { tellChildEvent } from './child-events.js';
+import { endOnSignals } from './end-on-signals.js';
+import { beginCampaign, checkArms, type PlanOptions } from './eval-plan.js';
+import { printScores, restWords, writeReport } from './eval-results.js';
+import { EXIT } from './exit-codes.js';
+import type { Screen } from './screen.js';
+import { typedCommand } from './typed-command.js';
+
+/** `medic eval run FILE [--like medic.yaml]`: plans a campaign and runs it to its end. */
+export const runEval = async (file: string, options: PlanOptions, screen: Screen): Promise<number> =>
+  carryOn(await beginCampaign(file, options, screen), options.home, screen);
+
+/** `medic eval resume NAME [--void]`: goes on with it where it was. */
+export async function resumeEval(
+  name: string,
+  { home, void: withVoids }: Pick<PlanOptions, 'home'> & { readonly void?: boolean },
+  screen: Screen,
+): Promise<number> {
+  const files = openCampaign(home, name);
+  await checkArms(files.campaign, home);
+  if (withVoids) files.reopenVoids();
+  return carryOn(files, home, screen);
+}
+
+const LOOK_EVERY_MS = 1_000;
+
+async function carryOn(files: CampaignFiles, home: string, screen: Screen): Promise<number> {
+  const { name, subject } = files.campaign;
+  await (await labTypeNamed(subject).lab()).fetch?.(screen.err);
+  const running = await runCampaign({
+    ...{ home: resolve(home), files },
+    report: (event) => screen.err(tellChildEvent(event)),
+  });
+  const signals = endOnSignals(screen, () => {
+    screen.err(`go on with it: ${typedCommand(`eval resume ${name}`, home)}`);
+    return running.stop();
+  });
+  screen.out(`${name}: ${files.trials.length} trials, each is shown at ${running.uiUrl}`);
+  const records = new Map(files.records().map((record) => [record.trial.number, record]));
+  const tellNew = () => {
+    for (const trial of files.trials.filter(({ number }) => !records.has(number))) {
+      const record = files.recordOf(trial);
+      if (!record) continue;
+      records.set(trial.number, record);
+      const rest = restWords(files);
+      screen.out(`${trial.number}/${files.trials.length} ${recordWords(record)}${rest && `; ${rest}`}`);
+    }
+  };
+  const timer = setInterval(tellNew, LOOK_EVERY_MS);
+  try {
+    await running.ended;
+    tellNew();
+  } finally {
+    clearInterval(timer);
+    signals.ignore();
+    await running.stop();
+  }
+  const open = files.trials.length - records.size;
+  if (open > 0)
+    screen.err(`${open} trials did not come to an end; try them again: ${typedCommand(`eval resume ${name}`, home)}`);
+  printScores(files, screen);
+  screen.out(`report: ${await writeReport(files, home)}`);
+  return EXIT.ok;
+}
+
+function recordWords(record: TrialRecord): string {
+  const { fault, arm } = record.trial;
+  if (record.kind === 'void') return `${fault} with ${arm}: says nothing, ${record.why}`;
+  const { verdict } = record;
+  return `${fault} with ${arm}: ${isWin(verdict) ? 'won' : `lost, missing ${verdict.missing.join(', ')}`}`;
+}

@@ -1,0 +1,65 @@
+import type { ProfileName } from '../../src/domain/profile.js';
+import { seconds } from '../../src/domain/render/story.js';
+import { inTurns } from '../../src/util/in-turns.js';
+import { allSettled } from '../client/all-settled.js';
+import { temporalOf } from '../client/temporal-env.js';
+import type { FleetSubject } from '../config/subject.js';
+import { bringUpFleet, type FleetOptions, type RunningFleet } from '../instance/bring-up-fleet.js';
+import type { WorkerSettings } from '../worker/settings.js';
+import { tellWhenBusy } from './busy.js';
+import { tellChildEvent } from './child-events.js';
+import { sayHeading, sayOn } from './demo-lines.js';
+import { endOnSignals } from './end-on-signals.js';
+import { meetDeps, onboardingOf } from './entrance.js';
+import { reasonerWords } from './reasoner.js';
+import type { Screen } from './screen.js';
+import { typedCommand } from './typed-command.js';
+
+export interface FleetUpOptions {
+  readonly home: string;
+  readonly profile: ProfileName;
+  readonly reasoner: WorkerSettings['reasoner'];
+  readonly temporalPort?: number;
+  readonly uiPort?: number;
+  readonly metricsPort?: number;
+}
+
+/** A silent one takes seconds, and there may be hundreds. */
+const MET_AT_ONCE = 32;
+
+/** Cares for clusters that Medic did not make, until Ctrl-C. What PD says of each is shown first. */
+export async function careFor(
+  subjects: readonly FleetSubject[],
+  { configFile, intake, ...options }: FleetUpOptions & Pick<FleetOptions, 'configFile' | 'intake'>,
+  screen: Screen,
+): Promise<never> {
+  const say = sayOn(screen);
+  sayHeading({ ...options, reasoner: reasonerWords(options.reasoner, process.env) }, screen);
+  const turns = inTurns(MET_AT_ONCE);
+  const words = await allSettled(subjects.map((subject) => turns(() => clusterWords(subject))));
+  for (const [at, { name }] of subjects.entries()) say(name, words[at] ?? '');
+  const began = performance.now();
+  let running: RunningFleet | null = null;
+  endOnSignals(screen, () => running?.stop() ?? null);
+  running = await bringUpFleet({
+    ...options,
+    configFile,
+    intake,
+    subjects,
+    temporal: temporalOf(process.env),
+    ports: { temporal: options.temporalPort, ui: options.uiPort, metrics: options.metricsPort },
+    report: (event) => say('process', tellChildEvent(event)),
+  });
+  tellWhenBusy(running, say);
+  const ui = running.uiUrl === null ? '' : ` · ui ${running.uiUrl}`;
+  say('up', `temporal ${running.address}${ui} · metrics ${running.metricsUrl}`, seconds(performance.now() - began));
+  say('next', `${typedCommand('tickets', options.home)} · Ctrl-C ends what was started here; tickets are kept`);
+  return new Promise<never>(() => {});
+}
+
+/** A service that cannot be read is said and watched all the same: that is what Medic is for. */
+async function clusterWords(subject: FleetSubject): Promise<string> {
+  const met = await (await onboardingOf(subject.type)).meet(subject, meetDeps());
+  const how = `autonomy ${subject.autonomy}${subject.autonomy === 'observe' ? ': proposals only, nothing runs' : ''}`;
+  return `${met.known ? met.value : `cannot be read yet (${met.reason})`} · ${how}`;
+}

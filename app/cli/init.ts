@@ -1,0 +1,69 @@
+import { writeFile } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import { NAME } from '../../src/config/name.js';
+import { shortName, writeMedic } from '../../src/config/write-medic.js';
+import { MedicError } from '../../src/domain/errors.js';
+import { counted } from '../../src/domain/render/story.js';
+import type { Sketch } from '../../src/subject/onboarding.js';
+import { parseMedic } from '../config/medic.js';
+import { usualConfigFile } from './config-file.js';
+import {
+  type Entered,
+  type EntranceOptions,
+  enteredSubject,
+  entrancesOf,
+  meetDeps,
+  needEntrance,
+  onboardingOf,
+} from './entrance.js';
+import { EXIT } from './exit-codes.js';
+import type { Screen } from './screen.js';
+import { typedCommand } from './typed-command.js';
+
+export interface InitOptions {
+  /** Absent: as whoever deployed it calls it, or as its type. */
+  readonly subject?: string;
+  readonly out: string;
+}
+
+/**
+ * `medic init`: a first, commented medic.yaml that observes one subject. It is read back before it is written; an existing file is
+ * never touched.
+ *
+ * @throws MedicError `MEDIC_USAGE`, `MEDIC_INIT_EXISTS`, `MEDIC_PD_UNREADABLE`, `MEDIC_TIUP_UNKNOWN`, `MEDIC_TLS_UNUSABLE`,
+ * `MEDIC_CONFIG_*`
+ */
+export async function init(options: InitOptions & EntranceOptions, screen: Screen): Promise<number> {
+  const entered = needEntrance('init', options);
+  const sketch = await sketchOf(entered);
+  const name = options.subject ?? shortName(sketch.name ?? entered.type.name, 'c');
+  if (!NAME.test(name))
+    throw new MedicError('MEDIC_USAGE', `--subject must be a short name like \`prod-east\`, not \`${name}\``);
+  const path = resolve(options.out);
+  const text = writeMedic({ name, type: entered.type.name, sketch });
+  parseMedic({ path, text });
+  await writeNew(path, text);
+  screen.out(options.out);
+  screen.err(`${name}: ${sketch.words}, ${counted(sketch.hosts.length, 'host')}, autonomy observe`);
+  const config = path === usualConfigFile() ? undefined : options.out;
+  screen.err(`next: ${['doctor', 'up'].map((verb) => typedCommand(verb, { config })).join(' · ')}`);
+  return EXIT.ok;
+}
+
+async function sketchOf(entered: Entered): Promise<Sketch> {
+  const { type, flags } = entered;
+  // What can be observed as it is named is refused in the words of medic.yaml.
+  const isObservable = entrancesOf('observe').some(({ flag }) => flag === flags.entrance);
+  if (isObservable) await enteredSubject(type.name, entered, 'init');
+  return (await onboardingOf(type.name)).sketch(flags, meetDeps());
+}
+
+async function writeNew(path: string, text: string): Promise<void> {
+  try {
+    await writeFile(path, text, { flag: 'wx' });
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    if (code === 'EEXIST') throw new MedicError('MEDIC_INIT_EXISTS', `${path} is there already`);
+    throw new MedicError('MEDIC_CONFIG_UNREADABLE', `${path}  ${message}`);
+  }
+}

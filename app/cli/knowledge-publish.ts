@@ -1,0 +1,80 @@
+import { resolve } from 'node:path';
+import { readSecret } from '../../src/config/secret-source.js';
+import { MedicError } from '../../src/domain/errors.js';
+import type { KnowledgeDocument } from '../../src/knowledge/document.js';
+import { publishToConfluence } from '../../src/knowledge/publish/confluence.js';
+import { publishOnBranch } from '../../src/knowledge/publish/git-branch.js';
+import type { Published } from '../../src/knowledge/publish/publication.js';
+import { claimsWithout } from '../../src/knowledge/review.js';
+import { writeForPeople } from '../../src/knowledge/write-for-people.js';
+import { loadMedic } from '../config/medic.js';
+import { configFile } from './config-file.js';
+import { EXIT } from './exit-codes.js';
+import { documentNamed, type KnowledgeOptions, openKnowledge } from './knowledge.js';
+import { printJson, type Screen } from './screen.js';
+
+export interface PublishOptions extends KnowledgeOptions {
+  readonly to: 'markdown' | 'git' | 'confluence';
+  readonly by: string;
+  /** Of `markdown`. */
+  readonly file?: string;
+  /** Of `git`. */
+  readonly branch?: string;
+  readonly replace?: boolean;
+}
+
+/** `medic knowledge publish NAME --to PLACE`: the only way in which anything is published. */
+export async function publishKnowledge(name: string, options: PublishOptions, screen: Screen): Promise<number> {
+  const { folder, knowledge } = await openKnowledge(options);
+  const document = documentNamed((await knowledge.read()).documents, name);
+  refuseUnfounded(document);
+  const published = await publish(document, { ...options, folder });
+  if (options.json) printJson(screen, 'knowledge-published', { name: document.name, to: options.to, ...published });
+  else screen.out(`${published.where}: ${published.note}`);
+  return EXIT.ok;
+}
+
+/** Nothing that says why without evidence leaves the house. */
+function refuseUnfounded(document: KnowledgeDocument): void {
+  const claims = claimsWithout(document);
+  if (claims.length === 0) return;
+  const lines = claims.map(({ sentence, why }) => `"${sentence}": ${why}`);
+  throw new MedicError('MEDIC_KNOWLEDGE_UNFOUNDED', `${document.name}: ${lines.join('; ')}`);
+}
+
+function publish(
+  document: KnowledgeDocument,
+  options: PublishOptions & { readonly folder: string },
+): Promise<Published> {
+  const { name, path, title, body } = document;
+  switch (options.to) {
+    case 'markdown':
+      return asMarkdown(body, options.file);
+    case 'git': {
+      const message = `Post-mortem: ${title}\n\nPublished by ${options.by} with Medic.`;
+      return publishOnBranch(options.folder, { path, branch: options.branch ?? name, message });
+    }
+    case 'confluence':
+      return onConfluence(document, options);
+  }
+}
+
+async function asMarkdown(body: string, file: string | undefined): Promise<Published> {
+  if (file === undefined) throw new MedicError('MEDIC_USAGE', '--to markdown needs --file');
+  await writeForPeople(resolve(file), body);
+  return { where: file, note: 'Markdown, without the head that is for searches' };
+}
+
+async function onConfluence({ title, body, at }: KnowledgeDocument, { config, by, replace }: PublishOptions) {
+  const { knowledge } = await loadMedic(configFile(config));
+  if (!knowledge?.confluence)
+    throw new MedicError(
+      'MEDIC_USAGE',
+      'medic.yaml names no Confluence',
+      'Add `knowledge.confluence`, see docs/memory.md.',
+    );
+  const { token, ...place } = knowledge.confluence;
+  const what = { title: at === null ? title : `${at.slice(0, 10)} ${title}`, body, by };
+  const whenEdited = replace ? 'replace' : 'refuse';
+  return publishToConfluence(what, { place, token: await readSecret(token, process.env), whenEdited });
+}

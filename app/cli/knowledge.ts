@@ -1,0 +1,150 @@
+import { existsSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import { knowledgeFolder } from '../../src/config/knowledge.js';
+import { closest } from '../../src/domain/closest.js';
+import { MedicError } from '../../src/domain/errors.js';
+import { instant, parseTicketId, type TicketId } from '../../src/domain/ids.js';
+import { createArchive } from '../../src/evidence/archive.js';
+import { factText, type KnowledgeDocument, readDocument } from '../../src/knowledge/document.js';
+import { textOf } from '../../src/knowledge/folder.js';
+import { forget } from '../../src/knowledge/forgotten.js';
+import { createKnowledge, type KnowledgeBase } from '../../src/knowledge/knowledge.js';
+import { ageWords } from '../../src/knowledge/recall.js';
+import { reviewOf } from '../../src/knowledge/review.js';
+import { writeForPeople } from '../../src/knowledge/write-for-people.js';
+import { loadMedic } from '../config/medic.js';
+import { configFile } from './config-file.js';
+import { EXIT } from './exit-codes.js';
+import { printJson, type Screen } from './screen.js';
+import { printTable } from './table.js';
+
+export interface KnowledgeOptions {
+  readonly home: string;
+  readonly config?: string;
+  readonly json?: boolean;
+}
+
+/** The folder of this installation, and what is in it. */
+export interface OpenKnowledge {
+  readonly folder: string;
+  readonly knowledge: KnowledgeBase;
+}
+
+/** That of medic.yaml; without one that of `up`, or of the last demo if only that has one. */
+export async function openKnowledge({ home, config }: KnowledgeOptions): Promise<OpenKnowledge> {
+  const file = configFile(config);
+  const [ofUp, ofDemo] = [join(resolve(home), 'knowledge'), join(resolve(home), 'demo', 'knowledge')];
+  const otherwise = existsSync(ofUp) || !existsSync(ofDemo) ? ofUp : ofDemo;
+  const folder = knowledgeFolder(await loadMedic(file), { configFile: file, otherwise });
+  return { folder, knowledge: createKnowledge(async () => folder) };
+}
+
+const MOST_FOUND = 20;
+
+/** `medic knowledge search WORDS` */
+export async function searchKnowledge(words: string, options: KnowledgeOptions, screen: Screen): Promise<number> {
+  const { folder, knowledge } = await openKnowledge(options);
+  const { search } = await knowledge.read();
+  const now = instant(Date.now());
+  const found = search.find(words).slice(0, MOST_FOUND);
+  const told = found.map(({ document }) => ({
+    ...{ name: document.name, title: document.title, at: document.at, age: ageWords(document.at, now) },
+    ...{ cause: factText(document, 'cause'), outcome: factText(document, 'outcome') },
+  }));
+  if (options.json) printJson(screen, 'knowledge', told);
+  else if (told.length > 0)
+    printTable(screen, {
+      heads: ['DOCUMENT', 'WHEN', 'CAUSE', 'OUTCOME', 'TITLE'],
+      rows: told.map((one) => [one.name, one.age, one.cause, one.outcome, one.title]),
+      cut: ['CAUSE', 'OUTCOME', 'DOCUMENT'],
+    });
+  else screen.err(`nothing in ${folder} has these words`);
+  return EXIT.ok;
+}
+
+/** `medic knowledge add FILE` or `add TICKET` */
+export async function addKnowledge(what: string, options: KnowledgeOptions, screen: Screen): Promise<number> {
+  const open = await openKnowledge(options);
+  const added = parseTicketId(what) ? await draftAgain(what as TicketId, options, open) : await copyInto(open, what);
+  if (options.json) printJson(screen, 'knowledge-added', added);
+  else {
+    screen.out(`${added.file}: ${added.note}`);
+    for (const { state, seen } of added.findings) screen.err(state === 'ok' ? `read as: ${seen}` : seen);
+  }
+  return EXIT.ok;
+}
+
+async function draftAgain(id: TicketId, { home }: KnowledgeOptions, { knowledge }: OpenKnowledge) {
+  const archived = await createArchive({ home: resolve(home) }).load(id);
+  if (!archived) throw new MedicError('MEDIC_TICKET_UNKNOWN', `${id} is not in the archive of ${home}`);
+  const ticket = { ...archived.ticket, trail: { ...archived.ticket.trail, events: archived.trail } };
+  return { ...(await knowledge.learn(ticket)), findings: [] };
+}
+
+async function copyInto({ folder }: OpenKnowledge, path: string) {
+  const file = join(folder, basename(path));
+  if (existsSync(file))
+    throw new MedicError(
+      'MEDIC_KNOWLEDGE_EXISTS',
+      `${file} is there already`,
+      'Edit that one, or give yours another name.',
+    );
+  const text = await textOf(path).catch((failure: Error) => {
+    throw new MedicError('MEDIC_CONFIG_UNREADABLE', `${path}  ${failure.message}`);
+  });
+  await writeForPeople(file, text);
+  return { file, note: 'it is found from now on', findings: reviewOf(readDocument(basename(path), text)) };
+}
+
+/** `medic knowledge check [NAME]`: exit 3 where something is to be mended. */
+export async function checkKnowledge(
+  name: string | undefined,
+  options: KnowledgeOptions,
+  screen: Screen,
+): Promise<number> {
+  const { knowledge } = await openKnowledge(options);
+  const { documents, complaints } = await knowledge.read();
+  const chosen = name === undefined ? documents : [documentNamed(documents, name)];
+  const findings = [
+    ...(name === undefined ? complaints.map((seen) => ({ check: '-', state: 'fix' as const, seen })) : []),
+    ...chosen.flatMap(reviewOf),
+  ];
+  if (options.json) printJson(screen, 'knowledge-check', findings);
+  else
+    printTable(screen, {
+      heads: ['DOCUMENT', 'STATE', 'SEEN'],
+      rows: findings.map(({ check, state, seen }) => [check, state, seen]),
+      cut: ['DOCUMENT'],
+    });
+  return findings.some(({ state }) => state === 'fix') ? EXIT.findings : EXIT.ok;
+}
+
+/** `medic knowledge forget NAME --reason TEXT` */
+export async function forgetKnowledge(
+  name: string,
+  options: KnowledgeOptions & { readonly by: string; readonly reason: string },
+  screen: Screen,
+): Promise<number> {
+  const { folder, knowledge } = await openKnowledge(options);
+  const document = documentNamed((await knowledge.read()).documents, name);
+  const entry = { name: document.name, by: options.by, at: instant(Date.now()), reason: options.reason };
+  const file = await forget(folder, entry);
+  if (options.json) printJson(screen, 'knowledge-forgotten', { ...entry, file });
+  else screen.out(`${document.name} is not found any more; its file stays, and ${file} says why`);
+  return EXIT.ok;
+}
+
+/** By its whole name or the last part of it. Throws `MEDIC_KNOWLEDGE_UNKNOWN`. */
+export function documentNamed(documents: readonly KnowledgeDocument[], name: string): KnowledgeDocument {
+  const wanted = name.replace(/\.(md|markdown|txt)$/i, '');
+  const found = documents.filter((one) => one.name === wanted || one.name.endsWith(`/${wanted}`));
+  const [only] = found;
+  if (only && found.length === 1) return only;
+  if (only)
+    throw new MedicError('MEDIC_KNOWLEDGE_UNKNOWN', `${name} could be ${found.map((one) => one.name).join(', ')}`);
+  const near = closest(
+    wanted,
+    documents.map((one) => one.name),
+  );
+  throw new MedicError('MEDIC_KNOWLEDGE_UNKNOWN', `nothing is named ${name}${near ? `. Did you mean ${near}?` : ''}`);
+}

@@ -1,0 +1,69 @@
+import type { Lab } from '../../chaos/lab.js';
+import type { LabSubjectType, LaunchedMachines, MachinesOptions, MachinesType } from '../../chaos/lab-type.js';
+import { LAB_TYPES, labTypeNamed } from '../../chaos/labs.js';
+import { MedicError } from '../../src/domain/errors.js';
+import { EXIT } from './exit-codes.js';
+import { machinesDir } from './lab-dir.js';
+import type { Screen } from './screen.js';
+
+/** As the command line says it. */
+export interface MachinesWish extends Pick<MachinesOptions, 'stores' | 'shape' | 'profile'> {
+  readonly home: string;
+  readonly pdServer?: string;
+  readonly tikvServer?: string;
+}
+
+/** @throws MedicError `MEDIC_USAGE` for a kind of service that has no lab of machines */
+export async function machinesOf(type: LabSubjectType): Promise<MachinesType> {
+  const machines = await (await type.lab()).machines?.();
+  if (!machines) throw new MedicError('MEDIC_USAGE', `there is no lab of machines for ${type.title}`);
+  return machines;
+}
+
+/** A new cluster on machines. `missing`: it runs, and is not healthy for so long. */
+export async function startMachines(
+  type: LabSubjectType,
+  { home, stores, shape, profile, pdServer, tikvServer }: MachinesWish,
+  { leash, tell }: Pick<MachinesOptions, 'leash' | 'tell'>,
+): Promise<LaunchedMachines & { readonly missing: readonly string[] }> {
+  const programs = { 'pd-server': pdServer, 'tikv-server': tikvServer };
+  const machines = await machinesOf(type);
+  const launched = await machines.launch({ dir: machinesDir(home), stores, shape, profile, programs, leash, tell });
+  return { ...launched, missing: await missingIn(launched.lab) };
+}
+
+const HEALTHY_WITHIN_MS = 120_000;
+
+async function missingIn(lab: Lab): Promise<readonly string[]> {
+  const health = await lab.waitHealthy({ deadlineMs: HEALTHY_WITHIN_MS, leaders: 'anywhere' });
+  return health.healthy ? [] : health.missing;
+}
+
+/** `medic lab up --machines` */
+export async function machinesUp(options: MachinesWish & { readonly type: string }, screen: Screen): Promise<number> {
+  const began = performance.now();
+  const type = labTypeNamed(options.type);
+  const { missing, programs, login, configFile } = await startMachines(type, options, {
+    leash: 'none',
+    tell: screen.err,
+  });
+  if (missing.length > 0) {
+    screen.err(`the machines run but the cluster is not healthy yet: ${missing.join('; ')}`);
+    return EXIT.findings;
+  }
+  const { parts, entrance } = (await type.lab()).describe(machinesDir(options.home));
+  const took = ((performance.now() - began) / 1000).toFixed(1);
+  screen.out(`lab up: ${parts.join(', ')} (${programs}) on machines, healthy after ${took} s`);
+  screen.out(entrance);
+  screen.out(`a host of it: ${login}`);
+  screen.out(`care for it: ./medic up --config ${configFile}`);
+  return EXIT.ok;
+}
+
+/** `medic lab down --machines` */
+export async function machinesDown({ home }: { readonly home: string }, screen: Screen): Promise<number> {
+  const labs = await Promise.all(LAB_TYPES.map((type) => type.lab()));
+  const outcomes = await Promise.all(labs.map(async (lab) => (await lab.machines?.())?.end(machinesDir(home))));
+  screen.out(outcomes.includes('ended') ? 'lab down' : 'no machines were running');
+  return EXIT.ok;
+}

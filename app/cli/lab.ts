@@ -1,0 +1,77 @@
+import type { LabNode } from '../../chaos/lab.js';
+import { LAB_TYPES, labAt, labTypeNamed } from '../../chaos/labs.js';
+import { MedicError } from '../../src/domain/errors.js';
+import type { ProfileName } from '../../src/domain/profile.js';
+import { holderOf } from '../instance/process/instance.js';
+import { EXIT } from './exit-codes.js';
+import { labDirOf, machinesDir, standaloneLabDir } from './lab-dir.js';
+import { printJson, type Screen } from './screen.js';
+import { printTable } from './table.js';
+
+const HEALTHY_WITHIN_MS = 45_000;
+
+/** `medic lab up`: a lab of its own that stays until `lab down`. */
+export async function labUp(
+  options: { readonly home: string; readonly type: string; readonly stores: number; readonly profile: ProfileName },
+  screen: Screen,
+): Promise<number> {
+  const dir = standaloneLabDir(options.home);
+  const kind = await labTypeNamed(options.type).lab();
+  await kind.fetch?.(screen.err);
+  const launched = kind.launch({ dir, profile: options.profile, shape: { stores: options.stores }, leash: 'none' });
+  const lab = await launched.ready;
+  const health = await lab.waitHealthy({ deadlineMs: HEALTHY_WITHIN_MS, leaders: 'anywhere' });
+  if (!health.healthy) {
+    screen.err(`the lab runs but is not healthy yet: ${health.missing.join('; ')}`);
+    return EXIT.findings;
+  }
+  const { parts, kind: how, entrance } = kind.describe(dir);
+  screen.out(`lab up: ${parts.join(', ')} (${how}), healthy after ${(health.tookMs / 1000).toFixed(1)} s`);
+  screen.out(entrance);
+  return EXIT.ok;
+}
+
+export interface LabDownOptions {
+  readonly home: string;
+  /** Also the lab that a running Medic cares for. */
+  readonly force?: boolean;
+}
+
+/**
+ * `medic lab down`: its data stays.
+ *
+ * @throws MedicError `MEDIC_LAB_IN_USE` for the lab of a running Medic, unless forced
+ */
+export async function labDown({ home, force }: LabDownOptions, screen: Screen): Promise<number> {
+  const dir = standaloneLabDir(home);
+  const holder = holderOf(home);
+  if (holder && !force && labDirOf(home) === dir)
+    throw new MedicError(
+      'MEDIC_LAB_IN_USE',
+      `the Medic on ${home} (pid ${holder.pid}) cares for this lab: without it, it would file tickets and repair`,
+    );
+  const outcomes = await Promise.all(LAB_TYPES.map(async (type) => (await type.lab()).end(dir)));
+  screen.out(outcomes.includes('ended') ? 'lab down' : 'no lab was running');
+  return EXIT.ok;
+}
+
+/** `medic lab status` */
+export async function labStatus(
+  options: { readonly home: string; readonly json?: boolean; readonly machines?: boolean },
+  screen: Screen,
+): Promise<number> {
+  const nodes = await (await labAt((options.machines ? machinesDir : labDirOf)(options.home))).ps();
+  if (options.json) printJson(screen, 'nodes', nodes);
+  else printTable(screen, nodeTable(nodes));
+  return nodes.every((node) => node.state === 'running') ? EXIT.ok : EXIT.findings;
+}
+
+const nodeTable = (nodes: readonly LabNode[]) => ({
+  heads: ['NODE', 'ROLE', 'STATE', 'PID', 'STARTS', 'ADDRESS'],
+  rows: nodes.map((n) => [n.name, n.role, stateWords(n), String(n.pid ?? '-'), String(n.starts), n.address]),
+});
+
+/** `running`, `exited 137, died` */
+function stateWords({ state, exitCode, stoppedByRequest }: LabNode): string {
+  return state === 'exited' ? `exited ${exitCode}, ${stoppedByRequest ? 'stopped by request' : 'died'}` : state;
+}

@@ -1,0 +1,149 @@
+import { parseDuration } from '../../src/config/parse-duration.js';
+import { type DeskState, type Freeze, maintenanceOf, type PastFreeze } from '../../src/domain/dispatch/desk.js';
+import {
+  type MaintenanceRequest,
+  type MaintenanceWindow,
+  type WindowEnd,
+  windowName,
+} from '../../src/domain/dispatch/maintenance.js';
+import { MedicError } from '../../src/domain/errors.js';
+import { violationName } from '../../src/domain/monitor/violation.js';
+import { tellAuthor } from '../../src/domain/render/story.js';
+import { deskId, MESSAGES, QUERIES } from '../../workflows/contract.js';
+import { type NamedDesk, readDesks } from '../client/desk-states.js';
+import { age } from './age.js';
+import { inAWhile, type SpeakerOptions, sayAs } from './answer.js';
+import { EXIT } from './exit-codes.js';
+import { throwRefusal, throwUnknownSubject } from './refusal.js';
+import { printJson, type Screen } from './screen.js';
+import { type LiveSession, withLiveSession } from './session.js';
+import { speaker } from './speaker.js';
+import { printTable } from './table.js';
+import { typedCommand } from './typed-command.js';
+
+interface Common extends SpeakerOptions {
+  readonly home: string;
+  readonly subject: string;
+}
+
+export interface MaintenanceOptions extends Common {
+  readonly target?: string;
+  readonly all?: boolean;
+  readonly for?: string;
+  readonly reason?: string;
+}
+
+/** `medic maintenance --target T|--all --for 2h --reason TEXT` */
+export async function beginMaintenance(options: MaintenanceOptions, screen: Screen): Promise<number> {
+  const request = toRequest(options);
+  return withLiveSession(options.home, async (session) => {
+    const window = await tellDesk<MaintenanceRequest>(session, options, { name: MESSAGES.maintain, message: request });
+    screen.out(`${options.subject} ${window.id} of ${onWhat(window)} until ${window.until}`);
+    screen.err('What is violated there until then is recorded, not filed, and nothing acts on it. Earlier:');
+    screen.err(`  ${typedCommand(`maintenance end ${window.id}`, options.home)}`);
+    return EXIT.ok;
+  });
+}
+
+/** @throws MedicError `MEDIC_USAGE` */
+function toRequest({ target, all, for: time, reason, by }: MaintenanceOptions): MaintenanceRequest {
+  const usage = (words: string) => new MedicError('MEDIC_USAGE', words, 'See `./medic maintenance --help`.');
+  if ((target === undefined) === (all !== true)) throw usage('maintenance needs either --target or --all');
+  if (time === undefined) throw usage('maintenance needs --for: how long, like `30m` or `2h`');
+  const forMs = parseDuration(time);
+  if (forMs === null) throw usage(`--for must be a duration like \`30m\` or \`2h\`, not \`${time}\``);
+  if (!reason) throw usage('maintenance needs --reason, which is recorded');
+  return { target: target ?? null, forMs, by: speaker(by), reason };
+}
+
+/** `medic maintenance end ID` */
+export const endMaintenance = (id: string, options: Common, screen: Screen): Promise<number> =>
+  withLiveSession(options.home, async (session) => {
+    const message = await endAs(session, id, options);
+    const window = await tellDesk(session, options, { name: MESSAGES.endMaintenance, message });
+    const left = window.recorded.filter(({ isActive }) => isActive).length;
+    screen.out(
+      `${options.subject} ${id} is over; ${left === 0 ? 'nothing is left to be filed' : `${left} still violated, to be filed`}`,
+    );
+    return EXIT.ok;
+  });
+
+/** Signed for this very window. Of one that is not open the desk says so. */
+async function endAs({ client }: LiveSession, id: string, options: Common): Promise<WindowEnd> {
+  const { subject } = options;
+  const desk = await client.workflow
+    .getHandle(deskId(subject))
+    .query<DeskState>(QUERIES.desk)
+    .catch(throwUnknownSubject(subject));
+  const window = maintenanceOf(desk).open.find((each) => each.id === id);
+  const run = window ? windowName(subject, window) : '';
+  return sayAs(options, { purpose: 'end of maintenance', run, said: { id, expiresAt: inAWhile(Date.now()) } });
+}
+
+const tellDesk = <T>(
+  { client }: LiveSession,
+  { subject }: Common,
+  { name, message }: { readonly name: string; readonly message: T },
+): Promise<MaintenanceWindow> =>
+  client.workflow
+    .getHandle(deskId(subject))
+    .executeUpdate<MaintenanceWindow, [T]>(name, { args: [message] })
+    .catch(throwRefusal)
+    .catch(throwUnknownSubject(subject));
+
+/** `medic maintenance list`: windows that are open, then those that are over, with what they recorded, and freezes. */
+export const listMaintenance = (
+  { home, json }: { readonly home: string; readonly json?: boolean },
+  screen: Screen,
+): Promise<number> =>
+  withLiveSession(home, async ({ client }) => {
+    const desks = await readDesks(client);
+    if (json)
+      printJson(
+        screen,
+        'maintenance',
+        desks.map(({ subject, desk }) => ({ subject, ...maintenanceOf(desk), freezes: freezesOf(desk) })),
+      );
+    else printWindows(desks, { screen, now: Date.now() });
+    return EXIT.ok;
+  });
+
+/** The table of `medic maintenance list` at a time in ms, and below it what was recorded. */
+export function printWindows(
+  desks: readonly NamedDesk[],
+  { screen, now }: { readonly screen: Screen; readonly now: number },
+): void {
+  const ago = (at: string) => `over ${age(now - Date.parse(at))} ago`;
+  const rows = desks.flatMap(({ subject, desk }) => {
+    const { open, past } = maintenanceOf(desk);
+    const windows = [...open, ...[...past].reverse()].map((window) => {
+      const { id, target, until, reason } = window;
+      const state = open.includes(window) ? `${age(Date.parse(until) - now)} left` : ago(until);
+      return [id, subject, target ?? 'all', state, whose(window), reason, recordedWords(window)];
+    });
+    const freezes = freezesOf(desk).map((freeze) => {
+      const state = freeze.endedAt === undefined ? 'frozen' : ago(freeze.endedAt);
+      return ['freeze', subject, 'all', state, whose(freeze), freeze.reason, '-'];
+    });
+    return [...windows, ...freezes];
+  });
+  if (rows.length === 0) return screen.err('no maintenance window, and none was lately');
+  const heads = ['WINDOW', 'SUBJECT', 'TARGET', 'STATE', 'BY', 'REASON', 'RECORDED'];
+  printTable(screen, { heads, rows, cut: ['REASON'] });
+}
+
+/** The present one first. */
+const freezesOf = ({ frozen, pastFreezes = [] }: DeskState): readonly (Freeze & Partial<PastFreeze>)[] => [
+  ...(frozen ? [frozen] : []),
+  ...[...pastFreezes].reverse(),
+];
+
+/** `ana`, or `ana, ended by ben` */
+const whose = ({ by, endedBy, signed }: { by: string; endedBy?: string; signed?: boolean }): string =>
+  endedBy === undefined ? by : `${by}, ended by ${tellAuthor({ by: endedBy, signed })}`;
+
+const recordedWords = ({ recorded }: MaintenanceWindow): string =>
+  recorded.map(({ violation, isActive }) => `${violationName(violation)}${isActive ? '' : ' (over)'}`).join(', ') ||
+  '-';
+
+const onWhat = ({ target }: MaintenanceWindow): string => target ?? 'all';

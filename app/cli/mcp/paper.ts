@@ -1,0 +1,49 @@
+import type { CallToolResult } from '@modelcontextprotocol/sdk/types.js';
+import { errorLine, MedicError } from '../../../src/domain/errors.js';
+import { EXIT } from '../exit-codes.js';
+import { createScreen, type Screen } from '../screen.js';
+import { asSilence } from '../silence.js';
+
+/** Characters of one page: some 6,000 tokens. */
+const PAGE = 20_000;
+
+/** What a verb writes, as the answer to an assistant: whole lines, secrets and control characters masked as on any screen. */
+export async function onPaper(verb: (screen: Screen) => Promise<number>, page = 1): Promise<CallToolResult> {
+  const written: string[] = [];
+  const paper = { write: (text: string) => written.push(text) };
+  const screen = createScreen({
+    stdout: paper,
+    stderr: paper,
+    env: { ...process.env, FORCE_COLOR: '', NO_COLOR: '1' },
+  });
+  const code = await verb(screen).catch(async (error: unknown) => {
+    screen.err(await wordsOf(error));
+    return EXIT.failure;
+  });
+  const isError = code !== EXIT.ok && code !== EXIT.pending;
+  return { content: [{ type: 'text', text: pageOf(written.join(''), page) }], ...(isError && { isError }) };
+}
+
+async function wordsOf(error: unknown): Promise<string> {
+  const known = error instanceof MedicError ? error : await asSilence(error);
+  return known ? errorLine(known) : String(error);
+}
+
+function pageOf(text: string, page: number): string {
+  const pages = pagesOf(text);
+  if (pages.length <= 1 && page === 1) return text.trimEnd();
+  const [first, last] = [pages[page - 1], pages.length];
+  if (first === undefined) return `there are ${last} pages`;
+  return `${first.trimEnd()}\n[page ${page} of ${last}${page < last ? `; ask for page ${page + 1}` : ''}]`;
+}
+
+/** Cut between lines, but for one that is longer than a page. */
+function pagesOf(text: string): readonly string[] {
+  const pages = [''];
+  for (const line of text.split(/(?<=\n)/).flatMap((whole) => whole.match(/[\s\S]{1,20000}/g) ?? [])) {
+    const last = pages.length - 1;
+    if ((pages[last] as string).length + line.length <= PAGE) pages[last] += line;
+    else pages.push(line);
+  }
+  return pages;
+}

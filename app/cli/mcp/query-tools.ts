@@ -1,0 +1,71 @@
+import * as z from 'zod';
+import { parseQuery } from '../../../src/domain/diagnosis/query.js';
+import { MedicError } from '../../../src/domain/errors.js';
+import { tellEvidence } from '../../../src/domain/render/story.js';
+import { untrusted } from '../../../src/reasoner/claude/untrusted.js';
+import type { Inquiry } from '../../ask/inquiry.js';
+import { EXIT } from '../exit-codes.js';
+import { subjectMeant } from '../subject-meant.js';
+import { type ToolOptions, tool } from './tool.js';
+
+/** Loaded when something is asked: an assistant waits for no more than the list of tools. */
+async function inquire(options: ToolOptions, ask: (inquiry: Inquiry) => Promise<number>): Promise<number> {
+  const { withInquiry } = await import('../../ask/inquiry.js');
+  return withInquiry(options, ask);
+}
+
+const Subject = z.string().max(40).optional().describe('name of the service; may be left out while there is one');
+
+/** Questions to the services themselves, read-only. */
+export const QUERY_TOOLS = [
+  tool({
+    name: 'ask',
+    title: 'Ask why',
+    description:
+      'Answers `why is tikv-2 slow?` with a diagnosis and its queries, and `is it safe to restart tikv-1?` with the quorum check. Lists open tickets. Uses the rules of Medic, which understand no other kind of question. Takes up to a minute.',
+    input: { subject: Subject, question: z.string().min(1).max(1_000) },
+    async run({ subject, question }, { home, configFile, screen }) {
+      const { ask } = await import('../ask.js');
+      return ask(question, { home, config: configFile ?? undefined, subject, reasoner: { kind: 'rules' } }, screen);
+    },
+  }),
+  tool({
+    name: 'cluster_state',
+    title: 'State of a service',
+    description: 'How a service is right now, and what of it is broken.',
+    input: { subject: Subject },
+    run: ({ subject }, options) => inquire(options, (inquiry) => tellState(inquiry, subject, options)),
+  }),
+  tool({
+    name: 'query',
+    title: 'Read-only query',
+    description:
+      'Asks a host or an API of a service, as tickets write it: `kv-1$ df -h /data` or `pd GET /pd/api/v1/stores`. What policy does not take for a read is refused.',
+    input: { subject: Subject, query: z.string().min(1).max(2_000) },
+    run: ({ subject, query }, options) =>
+      inquire(options, (inquiry) => tellAnswer(inquiry, { subject, query }, options)),
+  }),
+];
+
+async function tellState(inquiry: Inquiry, asked: string | undefined, { screen }: ToolOptions): Promise<number> {
+  const subject = subjectMeant(inquiry, { subject: asked });
+  const { lines, broken, unknown } = await inquiry.lookAtPicture(subject);
+  for (const line of [subject, ...lines]) screen.out(line);
+  for (const { severity, message } of broken) screen.out(`broken: ${message} (${severity})`);
+  if (unknown.length > 0) screen.out(`cannot be judged: ${unknown.join(', ')}`);
+  return EXIT.ok;
+}
+
+async function tellAnswer(
+  inquiry: Inquiry,
+  { subject, query }: { readonly subject: string | undefined; readonly query: string },
+  { screen }: ToolOptions,
+): Promise<number> {
+  const call = parseQuery(query);
+  if (!call) throw new MedicError('MEDIC_USAGE', '`query` is neither `HOST$ COMMAND` nor `API GET /PATH`');
+  const found = await inquiry.look(subjectMeant(inquiry, { subject }), call);
+  screen.out(tellEvidence(found));
+  if (found.exit === null) return EXIT.failure;
+  screen.out(untrusted(await inquiry.evidence.get(found.sha256), found.id));
+  return EXIT.ok;
+}

@@ -1,0 +1,109 @@
+import { resolve } from 'node:path';
+import * as z from 'zod';
+import { MedicError } from '../../../src/domain/errors.js';
+import { createFileStore } from '../../../src/evidence/file-store.js';
+import { untrusted } from '../../../src/reasoner/claude/untrusted.js';
+import type { Decision } from '../../../workflows/contract.js';
+import { decideVerb } from '../decide.js';
+import { EXIT } from '../exit-codes.js';
+import { sendDecision } from '../messages.js';
+import type { Screen } from '../screen.js';
+import { withLiveSession, withSession } from '../session.js';
+import { showTicket } from '../show.js';
+import { listTickets } from '../tickets.js';
+import { printTrail } from '../trail.js';
+import { Ticket, tool } from './tool.js';
+
+/** Tickets, their timelines and their evidence; and the answer of a person, which only counts with a signature. */
+export const TICKET_TOOLS = [
+  tool({
+    name: 'list_tickets',
+    title: 'Tickets',
+    description: 'Open tickets, one row each: phase, symptom, believed cause, age, who is waited for.',
+    input: { all: z.boolean().optional().describe('closed ones too') },
+    run: ({ all }, { home, screen }) => listTickets({ home, all }, screen),
+  }),
+  tool({
+    name: 'show_ticket',
+    title: 'One ticket',
+    description: 'What is wrong, why Medic thinks so, what was ruled out and tried, and what a person can do.',
+    input: { ticket: Ticket },
+    run: ({ ticket }, { home, screen }) => showTicket(ticket, { home }, screen),
+  }),
+  tool({
+    name: 'show_timeline',
+    title: 'Timeline of a ticket',
+    description:
+      'Everything that happened, in order: queries and their answers, hypotheses, policy decisions, acts, proof.',
+    input: { ticket: Ticket },
+    run: ({ ticket }, { home, screen }) => printTrail(ticket, { home }, screen),
+  }),
+  tool({
+    name: 'show_evidence',
+    title: 'Evidence of a ticket',
+    description: 'The whole answer to one query of a ticket, with secrets masked.',
+    input: {
+      ticket: Ticket,
+      id: z
+        .string()
+        .regex(/^e[1-9][0-9]*$/)
+        .describe('as the ticket cites it: `e12`'),
+    },
+    run: ({ ticket, id }, { home, screen }) => showEvidence(ticket, { id, home }, screen),
+  }),
+  tool({
+    name: 'show_proposal',
+    title: 'What waits for an approval',
+    description:
+      'The decision card: each command that would run, why, its risk, how it is taken back, who may approve.',
+    input: { ticket: Ticket },
+    run: ({ ticket }, { home, screen }) => decideVerb(ticket, { home }, screen, null),
+  }),
+  tool({
+    name: 'hand_in_answer',
+    title: 'Hand in a signed answer',
+    description:
+      'Sends what a person signed by `medic approve TICKET --reason TEXT --print` (or `deny`). Only the person can make it; ask them for it.',
+    input: { ticket: Ticket, signed: z.string().max(10_000).describe('the line that it prints, unchanged') },
+    changes: true,
+    run: ({ ticket, signed }, { home, screen }) => handIn(ticket, { signed, home }, screen),
+  }),
+];
+
+const showEvidence = (text: string, { id, home }: { readonly id: string; readonly home: string }, screen: Screen) =>
+  withSession({ home, screen }, async ({ book }) => {
+    const ticket = await book.resolve(text);
+    const { evidence } = await book.ticket(ticket);
+    const found = evidence.find((one) => one.id === id);
+    if (!found) throw new MedicError('MEDIC_EVIDENCE_MISSING', `${ticket} has no ${id}`);
+    const body = await createFileStore({ home: resolve(home) }).get(found.sha256);
+    screen.out(`${id} at ${found.at}: ${found.line}\n${untrusted(body, id)}`);
+    return EXIT.ok;
+  });
+
+const Signed = z.object({
+  ...{ proposal: z.string(), answer: z.enum(['approve', 'deny']), by: z.string(), note: z.string() },
+  ...{ basisHash: z.string(), expiresAt: z.string(), signature: z.string() },
+});
+
+/** Whoever signed it was shown the proposal; whose it is and whether it holds is weighed by the worker, as any answer. */
+const handIn = (text: string, { signed, home }: { readonly signed: string; readonly home: string }, screen: Screen) =>
+  withLiveSession(home, async (session) => {
+    const ticket = await session.book.resolve(text);
+    screen.out(`${ticket} ${await sendDecision(session, ticket, decisionIn(signed))}`);
+    return EXIT.ok;
+  });
+
+/** All that it says is signed, so nothing of it is left out. */
+function decisionIn(text: string): Decision {
+  try {
+    const said: unknown = JSON.parse(text);
+    if (Signed.safeParse(said).success) return said as Decision;
+  } catch {
+    // Said below.
+  }
+  throw new MedicError(
+    'MEDIC_DECIDE_UNSIGNED',
+    'that is no signed answer, as `./medic approve T --reason TEXT --print` makes it',
+  );
+}

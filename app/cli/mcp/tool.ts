@@ -1,0 +1,28 @@
+import * as z from 'zod';
+import type { InquiryOptions } from '../../ask/inquiry.js';
+import type { Screen } from '../screen.js';
+
+/** One tool as an assistant sees it, and the verb behind it: what that writes to stdout is the answer. */
+export interface ToolOfMedic<Input extends z.ZodRawShape = z.ZodRawShape> {
+  readonly name: string;
+  readonly title: string;
+  readonly description: string;
+  readonly input: Input;
+  /** It is no mere reading. */
+  readonly changes?: true;
+  run(input: z.output<z.ZodObject<Input>>, options: ToolOptions): Promise<number>;
+}
+
+export interface ToolOptions extends InquiryOptions {
+  readonly screen: Screen;
+}
+
+/** Ties the type of the verb to its input. */
+export const tool = <Input extends z.ZodRawShape>(of: ToolOfMedic<Input>): ToolOfMedic => of as unknown as ToolOfMedic;
+
+export const Ticket = z
+  .string()
+  .regex(/^([a-z][a-z0-9-]*\/)?[1-9][0-9]*$/, { error: 'must be a ticket like `tikv/7`, or `7`' })
+  .describe('`tikv/7`, or `7` while there is one subject');
+
+export const Page = z.int().min(1).max(1_000).optional().describe('of a long answer; default: the first');

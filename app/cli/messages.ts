@@ -1,0 +1,142 @@
+import { type DeskState, freezeName, type Unfreeze } from '../../src/domain/dispatch/desk.js';
+import { MedicError } from '../../src/domain/errors.js';
+import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
+import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
+import { type Decision, deskId, MESSAGES, QUERIES, type TicketStatus } from '../../workflows/contract.js';
+import { type AnswerOptions, answerAs, inAWhile, type SpeakerOptions, sayAs } from './answer.js';
+import { EXIT } from './exit-codes.js';
+import { throwRefusal, throwUnknownSubject } from './refusal.js';
+import type { Screen } from './screen.js';
+import { type LiveSession, type Session, withLiveSession } from './session.js';
+import { speaker } from './speaker.js';
+import { typedCommand } from './typed-command.js';
+
+interface Common {
+  readonly home: string;
+  readonly by?: string;
+}
+
+/** `medic hint T TEXT` */
+export const hint = (ticket: string, text: string, options: Common, screen: Screen): Promise<number> =>
+  send(ticket, options, screen, { name: MESSAGES.hint, message: { by: speaker(options.by), text }, said: 'hint' });
+
+/** `medic abort T --reason [--kill] [--undo]`, `medic close T --reason` and `medic take T --reason` */
+export async function end(
+  kind: 'abort' | 'close' | 'take',
+  ticket: string,
+  { home, by, reason, kill, undo }: Common & { readonly reason: string; readonly kill?: true; readonly undo?: true },
+  screen: Screen,
+): Promise<number> {
+  const message = { by: speaker(by), reason, ...(kill ? { kill } : {}), ...(undo ? { undo } : {}) };
+  const code = await send(ticket, { home }, screen, { name: MESSAGES[kind], message, said: kind });
+  if (kind === 'take') {
+    screen.err('Medic only watches it now. When you are done:');
+    screen.err(`  ${typedCommand(`hint ${ticket} TEXT`, home)}  gives it back, with what you did`);
+    screen.err(`  ${typedCommand(`close ${ticket} --reason TEXT`, home)}  ends it`);
+  }
+  return code;
+}
+
+const send = (
+  text: string,
+  { home }: Common,
+  screen: Screen,
+  { name, message, said }: { name: string; message: unknown; said: string },
+): Promise<number> =>
+  withLiveSession(home, async ({ book, client }) => {
+    const id = await book.resolve(text);
+    const { phase } = await book.status(id);
+    if (isClosed(phase as Phase)) throw new MedicError('MEDIC_TICKET_CLOSED', `${id} is closed (${phase})`);
+    await client.workflow.getHandle(ticketWorkflowId(id)).signal(name, message);
+    screen.out(`${id} ${said} sent`);
+    return EXIT.ok;
+  });
+
+/** What was on the card that a person answers. */
+export interface Seen {
+  readonly proposal: { readonly id: Decision['proposal'] };
+  readonly basisHash: string;
+}
+
+/**
+ * The pending proposal, if it is still the one that was seen.
+ *
+ * @throws MedicError `MEDIC_DECIDE_NOTHING_PENDING`, `MEDIC_DECIDE_STALE`
+ */
+export async function pendingOf(
+  { book }: Session,
+  id: TicketId,
+  seen?: Seen,
+): Promise<NonNullable<TicketStatus['pending']>> {
+  const { pending, phase } = await book.status(id);
+  if (isClosed(phase as Phase)) throw new MedicError('MEDIC_TICKET_CLOSED', `${id} is closed (${phase})`);
+  if (!pending) throw new MedicError('MEDIC_DECIDE_NOTHING_PENDING', `${id} has no pending proposal`);
+  const isSeen = !seen || (seen.proposal.id === pending.proposal.id && seen.basisHash === pending.basisHash);
+  if (isSeen) return pending;
+  throw new MedicError(
+    'MEDIC_DECIDE_STALE',
+    `${id} has changed: #${pending.proposal.number} waits now, or on other facts`,
+  );
+}
+
+/** `medic approve T --reason` and `medic deny T --reason`: answers the pending proposal, as seen or as it is now. */
+export const decide = (
+  answer: 'approve' | 'deny',
+  text: string,
+  options: Common & AnswerOptions & { readonly reason: string; readonly seen?: Seen; readonly print?: boolean },
+  screen: Screen,
+): Promise<number> =>
+  withLiveSession(options.home, async (session) => {
+    const id = await session.book.resolve(text);
+    const pending = await pendingOf(session, id, options.seen);
+    const decision = await answerAs(options, { pending, said: { answer, note: options.reason }, now: Date.now() });
+    if (options.print) return printSigned(decision, screen);
+    screen.out(`${id} ${await sendDecision(session, id, decision)}`);
+    return EXIT.ok;
+  });
+
+/** For somebody else to hand in, who can change nothing of it. */
+function printSigned(decision: Decision, screen: Screen): number {
+  if (decision.signature === undefined)
+    throw new MedicError('MEDIC_DECIDE_UNSIGNED', 'only a signed answer can be handed in by somebody else');
+  screen.out(JSON.stringify(decision));
+  return EXIT.ok;
+}
+
+/** What the ticket says to an answer. Throws what it refuses, as `MEDIC_DECIDE_*`. */
+export const sendDecision = ({ client }: LiveSession, id: TicketId, decision: Decision): Promise<string> =>
+  client.workflow
+    .getHandle(ticketWorkflowId(id))
+    .executeUpdate<string, [Decision]>(MESSAGES.decide, { args: [decision] })
+    .catch(throwRefusal);
+
+/** `medic freeze --reason`: nothing acts on the subject while it is frozen. */
+export const freeze = (
+  { home, subject, by, reason }: Common & { readonly subject: string; readonly reason: string },
+  screen: Screen,
+): Promise<number> =>
+  withLiveSession(home, async ({ client }) => {
+    await client.workflow
+      .getHandle(deskId(subject))
+      .signal(MESSAGES.freeze, { by: speaker(by), reason })
+      .catch(throwUnknownSubject(subject));
+    screen.out(`${subject} frozen: nothing acts on it`);
+    return EXIT.ok;
+  });
+
+/** `medic unfreeze`: it may be acted on again. Of a subject that is not frozen that is so already. */
+export const unfreeze = (
+  { home, subject, ...options }: Common & SpeakerOptions & { readonly subject: string },
+  screen: Screen,
+): Promise<number> =>
+  withLiveSession(home, async ({ client }) => {
+    const desk = client.workflow.getHandle(deskId(subject));
+    const { frozen } = await desk.query<DeskState>(QUERIES.desk).catch(throwUnknownSubject(subject));
+    if (frozen) {
+      const said = { expiresAt: inAWhile(Date.now()) };
+      const request = await sayAs(options, { purpose: 'unfreeze', run: freezeName(subject, frozen), said });
+      await desk.executeUpdate<string, [Unfreeze]>(MESSAGES.unfreeze, { args: [request] }).catch(throwRefusal);
+    }
+    screen.out(`${subject} open for repairs again`);
+    return EXIT.ok;
+  });

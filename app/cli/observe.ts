@@ -1,0 +1,47 @@
+import { join } from 'node:path';
+import { canonical } from '../../src/domain/canonical.js';
+import { MedicError } from '../../src/domain/errors.js';
+import { loadMedic } from '../config/medic.js';
+import type { FleetSubject } from '../config/subject.js';
+import { readWorkerSettings } from '../worker/settings.js';
+import { checkedConfig } from './config-file.js';
+import { type EntranceOptions, enteredSubject, meetDeps, needEntrance, onboardingOf } from './entrance.js';
+import { careFor, type FleetUpOptions } from './fleet.js';
+import { checkReasoner } from './reasoner.js';
+import type { Screen } from './screen.js';
+
+export interface ObserveOptions extends FleetUpOptions {
+  /** Absent: as its type. */
+  readonly subject?: string;
+  readonly config?: string;
+}
+
+/**
+ * `medic observe --pd URL`: watches a service that Medic did not make, with no access to its hosts. Tickets and proposals
+ * are made as ever; nothing runs and nothing can be approved.
+ */
+export async function observe(options: ObserveOptions & EntranceOptions, screen: Screen): Promise<number> {
+  const entered = needEntrance('observe', options);
+  await checkReasoner(options.reasoner, { env: process.env, home: options.home });
+  const configFile = await checkedConfig(options.config, screen);
+  const subject = await enteredSubject(options.subject ?? entered.type.name, entered, 'observe');
+  if (!wasWatchedBefore(subject, options.home)) await requireReadable(subject);
+  const { intake } = await loadMedic(configFile);
+  return careFor([subject], { ...options, configFile, intake }, screen);
+}
+
+/** A new address that is not responding is probably mistyped. One that this home has watched before is an outage. */
+async function requireReadable(subject: FleetSubject): Promise<void> {
+  const onboarding = await onboardingOf(subject.type);
+  const met = await onboarding.meet(subject, meetDeps());
+  if (!met.known) throw new MedicError(onboarding.unreadable, met.reason);
+}
+
+function wasWatchedBefore(subject: FleetSubject, home: string): boolean {
+  try {
+    const { subjects } = readWorkerSettings(join(home, 'worker.json'));
+    return subjects.some((before) => canonical(before) === canonical(subject));
+  } catch {
+    return false;
+  }
+}

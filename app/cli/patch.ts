@@ -1,0 +1,29 @@
+import { writeFile } from 'node:fs/promises';
+import { MedicError } from '../../src/domain/errors.js';
+import { EXIT } from './exit-codes.js';
+import type { Screen } from './screen.js';
+import { withSession } from './session.js';
+import { typedCommand, typedWord } from './typed-command.js';
+
+/** `medic patch T [FILE]`: the patch that waits for people as a file, and what they do with it. */
+export const savePatch = (
+  text: string,
+  file: string | undefined,
+  { home }: { readonly home: string },
+  screen: Screen,
+): Promise<number> =>
+  withSession({ home, screen }, async ({ book }) => {
+    const id = await book.resolve(text);
+    const { pending } = await book.status(id);
+    const patch = pending?.proposal.steps.find((step) => step.patch)?.patch;
+    if (!patch) throw new MedicError('MEDIC_DECIDE_NOTHING_PENDING', `no patch of ${id} waits for anybody`);
+    const path = file ?? `${id.replace('/', '-')}.patch`;
+    await writeFile(path, patch.diff).catch((failure: Error) => {
+      throw new MedicError('MEDIC_USAGE', `the patch cannot be written: ${failure.message}`);
+    });
+    screen.out(`git apply --recount ${typedWord(path)}`);
+    screen.err(
+      `in a checkout of ${patch.revision}. Once what comes of it is deployed: ${typedCommand(`approve ${id}`, home)}`,
+    );
+    return EXIT.ok;
+  });

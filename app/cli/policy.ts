@@ -1,0 +1,77 @@
+import { loadPolicyCases, type PolicyCase } from '../../src/config/policy-cases.js';
+import { oneLine } from '../../src/domain/text/plain-text.js';
+import { type Classification, classify } from '../../src/policy/classify.js';
+import { whyOf } from '../../src/policy/display.js';
+import type { CommandClass } from '../../src/policy/row.js';
+import { type OfflineRules, offlineRules } from '../config/offline-rules.js';
+import { configFile } from './config-file.js';
+import { EXIT } from './exit-codes.js';
+import { printJson, type Screen } from './screen.js';
+import { printTable } from './table.js';
+
+interface PolicyOptions {
+  readonly home: string;
+  readonly config?: string;
+  readonly json?: boolean;
+}
+
+/** `medic policy explain`: what policy takes a command for, part by part. Nothing runs. */
+export async function explainCommand(
+  command: string,
+  { host: asked, json, ...where }: PolicyOptions & { readonly host?: string },
+  screen: Screen,
+): Promise<number> {
+  const { host, rules } = (await rulesFor(where))(asked);
+  const found = classify({ kind: 'shell', host, command }, rules);
+  const parts = found.parts.map((part) => ({
+    command: part.text,
+    class: nameOf(part.class),
+    reason: whyOf(part.class),
+  }));
+  const whole = { class: nameOf(found.worst), reason: whyOf(found.worst) };
+  if (json) printJson(screen, 'policy', { command, host, ...whole, parts });
+  else {
+    const rows = parts.map((part) => [part.class, part.command, part.reason]);
+    printTable(screen, { heads: ['CLASS', 'PART', 'REASON'], rows, cut: ['PART'] });
+    if (screen.isTty) screen.out(`\non ${host}: ${MEANS[whole.class]}`);
+  }
+  return EXIT.ok;
+}
+
+/** `medic policy test`: the cases of a team; exit 3 where one is judged otherwise. */
+export async function testPolicy(file: string, { json, ...where }: PolicyOptions, screen: Screen): Promise<number> {
+  const cases = await loadPolicyCases(file);
+  const rulesOn = await rulesFor(where);
+  const mismatches = cases.flatMap((one) => mismatchOf(one, rulesOn(one.host)));
+  if (json) printJson(screen, 'policy-test', { cases: cases.length, mismatches });
+  else {
+    for (const { line, command, expect, class: seen, reason } of mismatches) {
+      screen.out(`${file}:${line}  ${oneLine(command, 200)}  expected ${expect.join(' or ')}, is ${seen}: ${reason}`);
+    }
+    screen.out(`${cases.length} cases, ${mismatches.length} mismatches`);
+  }
+  return mismatches.length > 0 ? EXIT.findings : EXIT.ok;
+}
+
+const rulesFor = ({ home, config }: PolicyOptions) => offlineRules({ home, config: configFile(config) });
+
+function mismatchOf({ line, command, expect }: PolicyCase, { host, rules }: OfflineRules) {
+  const found: Classification = classify({ kind: 'shell', host, command }, rules);
+  const seen = nameOf(found.worst);
+  return expect.includes(seen) ? [] : [{ line, command, expect, class: seen, reason: reasonOf(found) }];
+}
+
+/** That of the part which decides. */
+function reasonOf({ parts, worst }: Classification): string {
+  const part = parts.find((one) => one.class.kind === worst.kind);
+  return part ? `${whyOf(part.class)} (${part.text})` : whyOf(worst);
+}
+
+/** What belongs to Medic itself is forbidden, too. */
+const nameOf = ({ kind }: CommandClass): 'read' | 'mutate' | 'forbidden' => (kind === 'self' ? 'forbidden' : kind);
+
+const MEANS = {
+  read: 'a read, which runs without a person',
+  mutate: 'no read: it runs only as a step of a proposal, by approval or by what policy approved before',
+  forbidden: 'forbidden, whoever approves it',
+} as const;

@@ -1,0 +1,85 @@
+import { resolve } from 'node:path';
+import { MedicError } from '../../src/domain/errors.js';
+import type { TicketId } from '../../src/domain/ids.js';
+import { counted } from '../../src/domain/render/story.js';
+import { createFileStore } from '../../src/evidence/file-store.js';
+import { archivedThoughts } from '../replay/recorded-thoughts.js';
+import { type RethinkDeps, type Rethought, rethink } from '../replay/rethink.js';
+import { archivedRecording } from '../replay/whatif/recording.js';
+import type { WorkerSettings } from '../worker/settings.js';
+import { EXIT } from './exit-codes.js';
+import { checkReasoner } from './reasoner.js';
+import { printJson, type Screen } from './screen.js';
+import { type Session, withSession } from './session.js';
+import { printTable } from './table.js';
+import { thinkingOf } from './thinking.js';
+
+export interface PromptsDiffOptions {
+  readonly home: string;
+  readonly reasoner: WorkerSettings['reasoner'];
+  readonly json?: boolean;
+}
+
+type Row = Rethought & { readonly ticket: string };
+
+/**
+ * `medic prompts diff TICKET...`: thinks the recorded turns of archived tickets again with the prompt of the moment and
+ * lists where the next step would be of another kind or about something else. Exit 3 when one is.
+ */
+export async function promptsDiff(
+  tickets: readonly string[],
+  options: PromptsDiffOptions,
+  screen: Screen,
+): Promise<number> {
+  await checkReasoner(options.reasoner, { env: process.env, home: options.home });
+  const rows = await withSession({ home: options.home }, async (session) => {
+    const all: Row[] = [];
+    for (const text of tickets) all.push(...(await rowsOf(text, session, options)));
+    return all;
+  });
+  const differ = rows.filter((row) => row.differs);
+  if (options.json) printJson(screen, 'prompts-diff', rows);
+  else {
+    printTable(screen, {
+      heads: ['TICKET', 'TURN', 'RECORDED', 'NOW', 'COST', 'NOTE'],
+      rows: differ.map((row) => [
+        row.ticket,
+        String(row.turn),
+        words(row.recorded),
+        words(row.now),
+        `${row.usd.toFixed(4)} $`,
+        row.note,
+      ]),
+      cut: ['RECORDED', 'NOW'],
+    });
+    screen.err(tally(rows, differ.length));
+  }
+  return differ.length > 0 ? EXIT.findings : EXIT.ok;
+}
+
+const words = (step: Row['now']): string => (step === null ? 'not thought' : `${step.kind} ${step.target}`);
+
+function tally(rows: readonly Row[], differ: number): string {
+  const free = rows.filter(({ source }) => source === 'recorded').length;
+  const usd = rows.reduce((sum, row) => sum + row.usd, 0);
+  return `${counted(rows.length, 'turn')}, ${differ} differ; ${free} by the same prompt (free), ${rows.length - free} thought again for ${usd.toFixed(4)} $`;
+}
+
+async function rowsOf(text: string, session: Session, options: PromptsDiffOptions): Promise<Row[]> {
+  const ticket = await session.book.resolve(text);
+  const { archived: load, historyOf } = session.book;
+  const turns = await archivedThoughts({ load, historyOf }, ticket);
+  return (await rethink(turns, await rethinkDeps(ticket, session, options))).map((row) => ({ ...row, ticket }));
+}
+
+async function rethinkDeps(
+  ticket: TicketId,
+  session: Session,
+  { home, reasoner }: PromptsDiffOptions,
+): Promise<RethinkDeps> {
+  const evidence = createFileStore({ home: resolve(home) });
+  const archived = await session.book.archived(ticket);
+  const recording = archived && (await archivedRecording(archived, session.book));
+  if (!recording) throw new MedicError('MEDIC_TICKET_UNKNOWN', `${ticket} is not archived with its history`);
+  return { ...(await thinkingOf({ reasoner, home, recording, session, evidence })), evidence };
+}

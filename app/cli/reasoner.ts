@@ -1,0 +1,41 @@
+import { resolve } from 'node:path';
+import { loadModels } from '../../src/config/models.js';
+import { MedicError } from '../../src/domain/errors.js';
+import { createArchive } from '../../src/evidence/archive.js';
+import { contentFiles } from '../config/content.js';
+import { archivedThoughts } from '../replay/recorded-thoughts.js';
+import type { WorkerSettings } from '../worker/settings.js';
+
+type Asked = WorkerSettings['reasoner'];
+type Env = Readonly<Record<string, string | undefined>>;
+
+/**
+ * What can be told before anything is started on this home.
+ *
+ * @throws MedicError `MEDIC_MODEL_KEY_MISSING`, `MEDIC_MODEL_UNKNOWN`, `MEDIC_TICKET_UNKNOWN`, `MEDIC_CONFIG_*`
+ */
+export async function checkReasoner(asked: Asked, { env, home }: { env: Env; home: string }): Promise<void> {
+  if (asked.kind === 'recorded') await archivedThoughts(createArchive({ home: resolve(home) }), asked.ticket);
+  if (asked.kind !== 'claude') return;
+  if (!env.ANTHROPIC_API_KEY) throw new MedicError('MEDIC_MODEL_KEY_MISSING', 'ANTHROPIC_API_KEY is not set');
+  const { prices } = await loadModels(contentFiles().modelsFile);
+  if (asked.model !== undefined && !Object.hasOwn(prices, asked.model))
+    throw new MedicError(
+      'MEDIC_MODEL_UNKNOWN',
+      `no price of ${asked.model}; there are ${Object.keys(prices).join(', ')}`,
+    );
+}
+
+/** `rules (no ANTHROPIC_API_KEY)`, `claude`, `recorded tikv/1` */
+export function reasonerWords(asked: Asked, env: Env): string {
+  switch (asked.kind) {
+    case 'rules':
+      return `rules (${env.ANTHROPIC_API_KEY ? 'asked for' : 'no ANTHROPIC_API_KEY'})`;
+    case 'claude':
+      return asked.model === undefined ? 'claude' : `claude (${asked.model})`;
+    case 'recorded':
+      return `recorded ${asked.ticket}`;
+    case 'recorded-home':
+      return `recorded in ${asked.home}`;
+  }
+}

@@ -1,0 +1,61 @@
+import { readEvents } from '../../src/agents/events/read-event.js';
+import { heldAgainst, type Seen } from '../../src/agents/events/seen.js';
+import { readMaterial } from '../../src/agents/read-material.js';
+import { measuredDeploys } from '../../src/config/measured-deploys.js';
+import { canonical } from '../../src/domain/canonical.js';
+import { type Claim, claimsOf, type Route, routeOf } from '../../src/domain/dispatch/route.js';
+import { loadAgents } from '../agents/agents.js';
+import { loadMedic } from '../config/medic.js';
+import { configFile } from './config-file.js';
+import { EXIT } from './exit-codes.js';
+import { printJson, type Screen } from './screen.js';
+import { printTable } from './table.js';
+
+interface Explained extends Route {
+  readonly file: string;
+  /** `file junit`; `-` where nobody has to do anything. */
+  readonly event: string;
+  readonly claims: readonly Claim[];
+}
+
+/**
+ * `medic route --explain FILE...`: which agent would get a file or a saved webhook, and why. Nothing runs. Exit 3 where a person would
+ * have to decide.
+ */
+export async function explainRoute(
+  files: readonly string[],
+  { json, config }: { readonly json?: boolean; readonly config?: string },
+  screen: Screen,
+): Promise<number> {
+  const [agents, medic] = await Promise.all([loadAgents(), loadMedic(configFile(config))]);
+  const deploys = measuredDeploys(medic);
+  const { material, gaps } = await readMaterial(files);
+  for (const gap of gaps) screen.err(`not read: ${gap}`);
+  const routes = material.flatMap((file) => {
+    const told = readEvents(file).map((seen) => explained(file.name, heldAgainst(seen, deploys), agents));
+    // Alerts of one name go the same way.
+    return [...new Map(told.map((route) => [canonical(route), route])).values()];
+  });
+  if (json) printJson(screen, 'routes', routes);
+  else
+    printTable(screen, {
+      heads: ['FILE', 'EVENT', 'GOES TO', 'BECAUSE'],
+      rows: routes.map(({ file, event, agent, because, claims }) => [
+        ...[file, event, goesTo(event, agent)],
+        [because, ...(agent === null ? claims.map((claim) => `${claim.agent}: ${claim.why}`) : [])].join('; '),
+      ]),
+      cut: ['FILE'],
+    });
+  return routes.some(({ event, agent }) => goesTo(event, agent) === PERSON) ? EXIT.findings : EXIT.ok;
+}
+
+const PERSON = 'a person';
+const NOBODY = '-';
+
+const goesTo = (event: string, agent: string | null): string => (event === NOBODY ? 'nobody' : (agent ?? PERSON));
+
+function explained(file: string, seen: Seen, agents: Parameters<typeof routeOf>[1]): Explained {
+  if ('quiet' in seen) return { file, event: NOBODY, agent: null, because: seen.quiet, claims: [] };
+  const { event } = seen;
+  return { file, event: `${event.from} ${event.kind}`, ...routeOf(event, agents), claims: claimsOf(event, agents) };
+}

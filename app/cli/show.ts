@@ -1,0 +1,60 @@
+import { join, resolve } from 'node:path';
+import type { Section } from '../../src/domain/render/card.js';
+import { overview } from '../../src/domain/render/overview.js';
+import { isClosed } from '../../src/domain/ticket/phases.js';
+import type { Ticket } from '../../src/domain/ticket/ticket.js';
+import type { TicketStatus } from '../../workflows/contract.js';
+import { allSettled } from '../client/all-settled.js';
+import { age } from './age.js';
+import { EXIT } from './exit-codes.js';
+import { fitted } from './fitted.js';
+import { printJson, type Screen } from './screen.js';
+import { withSession } from './session.js';
+import { waitsFor } from './tickets.js';
+import { verbLines } from './verb-lines.js';
+
+export interface ShowOptions {
+  readonly home: string;
+  readonly json?: boolean;
+}
+
+/** `medic show T`: everything that matters of one ticket, on one screen. */
+export const showTicket = (text: string, options: ShowOptions, screen: Screen): Promise<number> =>
+  withSession({ home: options.home, screen }, async ({ book }) => {
+    const id = await book.resolve(text);
+    const [status, ticket] = await allSettled([book.status(id), book.ticket(id)]);
+    if (options.json) printJson(screen, 'ticket', { ...status, board: ticket.board });
+    else printTicket({ status, ticket, home: options.home, now: Date.now() }, screen);
+    return EXIT.ok;
+  });
+
+export interface TicketView {
+  readonly status: Pick<TicketStatus, 'waitsFor' | 'pending'>;
+  readonly ticket: Ticket;
+  readonly home: string;
+  /** ms */
+  readonly now: number;
+}
+
+/** The screen of `medic show`: cut to the terminal, whole in a pipe. */
+export function printTicket(view: TicketView, screen: Screen): void {
+  const { ticket, now } = view;
+  const sections = [...overview(ticket, new Date(now).toISOString()), ...ends(view)];
+  const [head = '', ...lines] = fitted({ head: headline(view), sections }, screen);
+  screen.out(screen.paint.bold(head));
+  for (const line of lines) screen.out(line);
+}
+
+function headline({ status, ticket, now }: TicketView): string {
+  const { id, phase, severity, openedAt } = ticket;
+  const waits = isClosed(phase) ? '' : ` · waits for ${waitsFor(status, now)}`;
+  return `${id}  ${phase} · severity ${severity} · opened ${age(now - Date.parse(openedAt))} ago${waits}`;
+}
+
+function ends({ ticket, home }: TicketView): readonly Section[] {
+  const { id, phase } = ticket;
+  return [
+    ...(isClosed(phase) ? [['report', [join(resolve(home), 'tickets', `${id.replace('/', '-')}.md`)]] as const] : []),
+    ['you can', verbLines(ticket, home)],
+  ];
+}

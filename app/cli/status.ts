@@ -1,0 +1,121 @@
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { labAt } from '../../chaos/labs.js';
+import { MedicError } from '../../src/domain/errors.js';
+import type { Phase } from '../../src/domain/ticket/phases.js';
+import { createArchive } from '../../src/evidence/archive.js';
+import { sharedStoreOf } from '../../src/evidence/home.js';
+import { inTime } from '../../src/telemetry/in-time.js';
+import type { TicketRow } from '../../workflows/contract.js';
+import { type NamedDesk, readHoldingDesks } from '../client/desk-states.js';
+import { createTicketBook } from '../client/ticket-book.js';
+import type { Watcher } from '../client/watchers.js';
+import { holderOf, type RunningInstance, readInstance } from '../instance/process/instance.js';
+import { askHealth, askLists } from '../worker/ask-worker.js';
+import { EXIT } from './exit-codes.js';
+import { standaloneLabDir } from './lab-dir.js';
+import { printJson, type Screen } from './screen.js';
+import { archiveBook } from './session.js';
+import { type MedicStatus, statusTable } from './status-table.js';
+import { printTable } from './table.js';
+
+/** Of one thing that is asked; all are asked at the same time. */
+const ANSWER_MS = 3_000;
+const NO_LISTS = { running: null, desks: null, watchers: null };
+const NEEDY: readonly Phase[] = ['escalated', 'awaiting-approval'];
+
+/** `medic status`: ends with 4 when nothing runs, or something of it does not answer. */
+export async function status(
+  options: { readonly home: string; readonly json?: boolean },
+  screen: Screen,
+): Promise<number> {
+  const seen = await lookAround(options.home);
+  if (options.json) printJson(screen, 'status', seen);
+  else printTable(screen, statusTable(seen, { home: options.home, now: Date.now() }));
+  return seen.medic?.isUp && seen.temporal?.answers && seen.worker?.answers ? EXIT.ok : EXIT.connection;
+}
+
+async function lookAround(home: string): Promise<MedicStatus> {
+  const holder = holderOf(home);
+  const instance = holder ? instanceOn(home) : null;
+  const [worker, labs] = await Promise.all([workerOf(instance), labsOf(home, instance)]);
+  const lists = worker && (await askLists(home, ['running', 'desks', 'watchers']));
+  // Without a worker every question about a ticket would wait for its deadline.
+  const live = lists ?? (instance && (await askTemporal(instance, home, worker !== null)));
+  const { running, desks, watchers } = live ?? NO_LISTS;
+  const subjects = watchers
+    ? subjectsOf(watchers)
+    : Object.entries(worker?.watched ?? {}).map(([name, lastLook]) => ({ name, lastLook }));
+  return {
+    home: resolve(home),
+    medic: holder ? { pid: holder.pid, since: holder.since, isUp: instance !== null } : null,
+    temporal: instance && { address: instance.address, ui: instance.uiUrl ?? null, answers: live !== null },
+    worker: instance && { answers: worker !== null, busy: worker?.busy ?? null, metrics: metricsOf(instance) },
+    labs,
+    subjects: subjects.map((subject) => ({ ...subject, ...worker?.coverage?.[subject.name] })),
+    frozen: desks && frozenIn(desks),
+    tickets: summary(await archiveBook(home).listOpen(running ?? []), running ? 'temporal' : 'archive'),
+  };
+}
+
+/** `null`: it has not come up yet. */
+function instanceOn(home: string): RunningInstance | null {
+  try {
+    return readInstance({ home });
+  } catch (error) {
+    if (error instanceof MedicError) return null;
+    throw error;
+  }
+}
+
+const metricsOf = ({ ports }: RunningInstance): string => `http://127.0.0.1:${ports.metrics}/metrics`;
+
+const workerOf = async (instance: RunningInstance | null) => instance && askHealth(metricsOf(instance));
+
+/** Loaded only when no worker tells the same: Temporal's client takes a second. `null`: it does not answer. */
+async function askTemporal(instance: RunningInstance, home: string, hasWorker: boolean) {
+  const [{ connectClient }, { readWatchers }] = await Promise.all([
+    import('../client/connection.js'),
+    import('../client/watchers.js'),
+  ]);
+  const connected = await connectClient({ ...instance, withinMs: ANSWER_MS }).catch(() => null);
+  if (!connected) return null;
+  const { client, connection } = connected;
+  const ask = <T>(question: () => Promise<T>) => inTime(() => question().catch(() => null), ANSWER_MS);
+  try {
+    const isShared = sharedStoreOf(resolve(home)) !== null;
+    const watchers = isShared ? ask(() => readWatchers(client, instance.taskQueuePrefix)) : null;
+    // Where there are several, another worker may answer.
+    if (!hasWorker && !isShared) return NO_LISTS;
+    const book = createTicketBook({ client, archive: createArchive({ home: resolve(home) }) });
+    const [desks, running] = await Promise.all([ask(() => readHoldingDesks(client)), ask(book.listRunning)]);
+    return { running, desks, watchers: await watchers };
+  } finally {
+    await connection.close();
+  }
+}
+
+const subjectsOf = (watchers: readonly Watcher[]): MedicStatus['subjects'] =>
+  watchers.map(({ subject, ...watcher }) => ({ name: subject, lastLook: null, ...watcher }));
+
+const frozenIn = (desks: readonly NamedDesk[]) =>
+  desks.flatMap(({ subject, desk: { frozen } }) => (frozen ? [{ subject, by: frozen.by, reason: frozen.reason }] : []));
+
+function summary(open: readonly TicketRow[], from: MedicStatus['tickets']['from']): MedicStatus['tickets'] {
+  const needSomebody = open
+    .filter(({ phase }) => NEEDY.includes(phase as Phase))
+    .map(({ ticket, phase, symptom, waitsFor }) => ({ ticket, phase, symptom, waitsFor }));
+  return { open: open.length, needSomebody, from };
+}
+
+/** That of the running Medic and that of `lab up`, which may be one; those that were never made are left out. */
+async function labsOf(home: string, instance: RunningInstance | null): Promise<MedicStatus['labs']> {
+  const dirs = new Set([instance?.labDir, standaloneLabDir(home)].filter((dir) => dir !== undefined));
+  return Promise.all([...dirs].filter((dir) => existsSync(dir)).map(labIn));
+}
+
+async function labIn(dir: string): Promise<MedicStatus['labs'][number]> {
+  const asked = inTime(async () => (await labAt(dir)).ps(), ANSWER_MS);
+  const nodes = (await asked.catch(() => null)) ?? [];
+  return { dir, nodes: nodes.length, running: nodes.filter(({ state }) => state === 'running').length };
+}

@@ -1,0 +1,83 @@
+import type { TicketRow } from '../../workflows/contract.js';
+import { allSettled } from '../client/all-settled.js';
+import { readHoldingDesks } from '../client/desk-states.js';
+import { countPollers } from '../client/pollers.js';
+import type { TicketBook } from '../client/ticket-book.js';
+import { askLists } from '../worker/ask-worker.js';
+import { age } from './age.js';
+import { deskRemarks } from './desk-remarks.js';
+import { EXIT } from './exit-codes.js';
+import { printJson, type Screen } from './screen.js';
+import { archiveBook, onlyArchive, withSession } from './session.js';
+import { printTable } from './table.js';
+import { typedCommand } from './typed-command.js';
+
+export interface TicketsOptions {
+  readonly home: string;
+  readonly json?: boolean;
+  readonly all?: boolean;
+}
+
+/** `medic tickets`: one row for each open ticket; `--all` shows the closed ones too. */
+export async function listTickets(options: TicketsOptions, screen: Screen): Promise<number> {
+  const { home, all, json } = options;
+  const lists = all || json ? null : await askLists(home, ['running', 'desks']);
+  if (!lists) return listByTemporal(options, screen);
+  const book = archiveBook(home);
+  await printTickets(await book.listOpen(lists.running), { ...options, book }, screen);
+  for (const line of deskRemarks(lists.desks, home)) screen.err(line);
+  return EXIT.ok;
+}
+
+const listByTemporal = (options: TicketsOptions, screen: Screen): Promise<number> =>
+  withSession({ home: options.home, screen }, async ({ book, client, taskQueue, why, isSilent }) => {
+    const [shown, pollers, desks] = await allSettled([
+      ticketsOf(book, options),
+      client && taskQueue ? countPollers(client, taskQueue, 'workflows') : Promise.resolve(null),
+      client ? readHoldingDesks(client).catch(() => []) : Promise.resolve([]),
+    ]);
+    await printTickets(shown, { ...options, book }, screen);
+    if (why !== null && !isSilent) screen.err(onlyArchive({ why }));
+    if (pollers === 0) screen.err(`no worker is there, so nothing goes on: ${typedCommand('doctor', options.home)}`);
+    for (const line of deskRemarks(desks, options.home)) screen.err(line);
+    return EXIT.ok;
+  });
+
+async function printTickets(
+  shown: readonly TicketRow[],
+  { home, json, book }: TicketsOptions & { readonly book: TicketBook },
+  screen: Screen,
+): Promise<void> {
+  if (json) printJson(screen, 'tickets', shown);
+  else if (shown.length > 0) printTable(screen, ticketTable(shown, Date.now()));
+  if (shown.length === 0) screen.err(emptyWords(await book.count(), home));
+}
+
+/** Programs get all there is to know of each. */
+async function ticketsOf(book: TicketBook, { all, json }: TicketsOptions): Promise<readonly TicketRow[]> {
+  if (all) return book.list();
+  const open = await book.listOpen();
+  return json ? Promise.all(open.map(({ ticket }) => book.status(ticket))) : open;
+}
+
+const emptyWords = (hidden: number, home: string): string =>
+  hidden > 0 ? `no open ticket; ${hidden} closed: ${typedCommand('tickets --all', home)}` : 'no ticket yet';
+
+/** The table of `medic tickets` at a time in ms. */
+export const ticketTable = (tickets: readonly TicketRow[], now: number) => ({
+  heads: ['TICKET', 'PHASE', 'SYMPTOM', 'CAUSE (BELIEF)', 'AGE', 'WAITS FOR'],
+  rows: tickets.map((t) => [
+    t.ticket,
+    t.phase,
+    t.current ?? t.symptom,
+    t.belief ? `${t.belief.cause} (${t.belief.confidence.toFixed(2)})` : '-',
+    age(now - Date.parse(t.openedAt)),
+    waitsFor(t, now),
+  ]),
+  cut: ['SYMPTOM', 'CAUSE (BELIEF)'],
+});
+
+/** `you, 29 m left` while a proposal waits for an answer; else as the ticket says. */
+export function waitsFor({ pending, waitsFor: words }: Pick<TicketRow, 'pending' | 'waitsFor'>, now: number): string {
+  return pending?.expiresAt ? `you, ${age(Date.parse(pending.expiresAt) - now)} left` : words;
+}

@@ -1,0 +1,45 @@
+import { createArchive } from '../../src/evidence/archive.js';
+import { type Trust, trustIn } from '../eval/scoring/trust.js';
+import { EXIT } from './exit-codes.js';
+import { printJson, type Screen } from './screen.js';
+import { printTable } from './table.js';
+
+export interface TrustOptions {
+  readonly home: string;
+  /** Per cent. */
+  readonly bar: number;
+  readonly json?: boolean;
+}
+
+const ADVICE: Readonly<Record<Trust['advice'], string>> = {
+  'pre-approve': 'could run by itself',
+  keep: 'runs by itself',
+  ask: 'asks',
+  'take back': 'runs by itself and did not help: take it back',
+};
+
+/** `medic trust`: how often Medic was right, for each action; what has earned to run by itself. A person decides. */
+export async function trust({ home, bar, json }: TrustOptions, screen: Screen): Promise<number> {
+  const archived = await createArchive({ home }).list();
+  const tickets = archived
+    .toSorted((a, b) => a.closedAt.localeCompare(b.closedAt))
+    .map(({ ticket: { subject, agent }, trail }) => ({ subject, agent, trail }));
+  const rows = trustIn(tickets, bar / 100);
+  if (json) {
+    printJson(screen, 'trust', { bar, actions: rows });
+    return EXIT.ok;
+  }
+  if (rows.length === 0) screen.err('no ticket has proposed anything yet');
+  printTable(screen, {
+    heads: ['SUBJECT', 'ACTION', 'RIGHT', 'CHANGED', 'WRONG', 'AT LEAST', 'NOW'],
+    rows: rows.map(({ subject, action, right, changed, wrong, interval, advice }) => [
+      ...[subject, action, right, changed, wrong, `${Math.round(100 * interval.low)} %`].map(String),
+      ADVICE[advice],
+    ]),
+  });
+  const earned = rows.filter(({ advice }) => advice === 'pre-approve');
+  if (earned.length > 0) screen.err('to let it run by itself, below `preApproved` in the policy of its environment:');
+  for (const { action, agent } of earned)
+    screen.err(`  - action: ${action}\n    agent: ${agent}\n    max: 1 per target per 1h`);
+  return EXIT.ok;
+}

@@ -1,0 +1,74 @@
+import { labTypeNamed } from '../../chaos/labs.js';
+import type { ProfileName } from '../../src/domain/profile.js';
+import { seconds } from '../../src/domain/render/story.js';
+import { loadMedic } from '../config/medic.js';
+import { bringUp, type Running } from '../instance/bring-up.js';
+import type { WorkerSettings } from '../worker/settings.js';
+import { orTooBusy, tellWhenBusy, timeTable } from './busy.js';
+import { tellChildEvent } from './child-events.js';
+import { checkedConfig } from './config-file.js';
+import { sayHeading, sayOn } from './demo-lines.js';
+import { endOnSignals } from './end-on-signals.js';
+import { careFor } from './fleet.js';
+import { checkReasoner, reasonerWords } from './reasoner.js';
+import type { Screen } from './screen.js';
+import { typedCommand } from './typed-command.js';
+
+export interface UpOptions {
+  readonly home: string;
+  readonly profile: ProfileName;
+  /** Nobody asked for it: a busy machine takes the slower one. */
+  readonly isUsualProfile?: boolean;
+  readonly stores: number;
+  /** Of the lab. */
+  readonly type: string;
+  readonly reasoner: WorkerSettings['reasoner'];
+  readonly config?: string;
+  readonly temporalPort?: number;
+  readonly uiPort?: number;
+  readonly metricsPort?: number;
+}
+
+/**
+ * `medic up`: Temporal, the lab of this home and a worker, until Ctrl-C; with subjects in medic.yaml those instead of a lab.
+ * Tickets and data of earlier runs go on.
+ */
+export async function up(options: UpOptions, screen: Screen): Promise<number> {
+  const say = sayOn(screen);
+  await checkReasoner(options.reasoner, { env: process.env, home: options.home });
+  const configFile = await checkedConfig(options.config, screen);
+  const { subjects, intake } = await loadMedic(configFile);
+  if (subjects.length > 0) return careFor(subjects, { ...options, profile: 'real', configFile, intake }, screen);
+  const { profile, why } = timeTable(options);
+  sayHeading({ ...options, profile, reasoner: reasonerWords(options.reasoner, process.env) }, screen);
+  if (why) say('busy', why);
+  const began = performance.now();
+  let running: Running | null = null;
+  endOnSignals(screen, () => running?.stop() ?? null);
+  const type = labTypeNamed(options.type);
+  const kind = await type.lab();
+  await kind.fetch?.((what) => say('lab', what));
+  const coming = bringUp({
+    home: options.home,
+    stage: 'kept',
+    profile,
+    type,
+    shape: { stores: options.stores },
+    reasoner: options.reasoner,
+    configFile,
+    intake,
+    ports: { temporal: options.temporalPort, ui: options.uiPort, metrics: options.metricsPort },
+    onUnhealthyLab: (problems) => say('lab', `unhealthy, starting anyway: ${problems.join('; ')}`),
+    report: (event) => say('process', tellChildEvent(event)),
+  });
+  running = await orTooBusy(coming);
+  say(
+    'up',
+    `temporal ${running.address} · ui ${running.uiUrl} · lab (${kind.describe(running.labDir).kind}) · metrics ${running.metricsUrl}`,
+    seconds(performance.now() - began),
+  );
+  tellWhenBusy(running, say);
+  const next = ['tickets', `chaos inject ${kind.faults[0]?.name}`].map((words) => typedCommand(words, options.home));
+  say('next', [...next, 'Ctrl-C ends everything'].join(' · '));
+  return new Promise<never>(() => {});
+}

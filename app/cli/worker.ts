@@ -1,0 +1,38 @@
+import { MedicError } from '../../src/domain/errors.js';
+import { temporalOf } from '../client/temporal-env.js';
+import { loadMedic } from '../config/medic.js';
+import type { FleetSubject } from '../config/subject.js';
+import { shareStore } from '../instance/shared-home.js';
+import { checkedConfig } from './config-file.js';
+import { careFor, type FleetUpOptions } from './fleet.js';
+import { checkReasoner } from './reasoner.js';
+import type { Screen } from './screen.js';
+
+export interface WorkerOptions extends Omit<FleetUpOptions, 'profile' | 'temporalPort' | 'uiPort'> {
+  readonly config?: string;
+  /** Absent: that of the home. */
+  readonly store?: string;
+}
+
+/** `medic worker`: one of several that care for the subjects of medic.yaml, until Ctrl-C. */
+export async function worker({ store, config, ...options }: WorkerOptions, screen: Screen): Promise<number> {
+  const configFile = await checkedConfig(config, screen);
+  const { subjects, intake } = await loadMedic(configFile);
+  refuseAlone(subjects);
+  await shareStore(options.home, store);
+  await checkReasoner(options.reasoner, { env: process.env, home: options.home });
+  return careFor(subjects, { ...options, profile: 'real', configFile, intake }, screen);
+}
+
+/** What only one worker could do. */
+function refuseAlone(subjects: readonly FleetSubject[]): void {
+  if (!temporalOf(process.env)) throw wrong('several workers need one Temporal: set TEMPORAL_ADDRESS');
+  if (subjects.length === 0) throw wrong('medic.yaml names no subjects, and a lab has a Medic of its own');
+  const local = subjects.flatMap(({ name, hosts }) =>
+    hosts.filter(({ transport }) => transport === 'local').map((host) => `${host.name} of ${name}`),
+  );
+  if (local.length > 0)
+    throw wrong(`\`transport: local\` is another machine for each worker: use \`ssh\` for ${local.join(', ')}`);
+}
+
+const wrong = (why: string): MedicError => new MedicError('MEDIC_WORKER_SETUP', why);

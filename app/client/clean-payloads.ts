@@ -1,0 +1,27 @@
+import type { DataConverter, PayloadCodec } from '@temporalio/common';
+import { type Known, withoutSecrets } from '../../src/domain/text/clean.js';
+
+type Payload = Parameters<PayloadCodec['encode']>[0][number];
+
+const decoder = new TextDecoder();
+const encoder = new TextEncoder();
+
+/**
+ * Nothing reaches Temporal with a secret in it, whoever sends it: arguments, results, signals, updates, memos, summaries and details.
+ * What is stored stays plain JSON, so older histories are read as they are, and the Temporal UI needs no codec server.
+ */
+export const cleanPayloads = (secrets: Known): Required<Pick<DataConverter, 'payloadCodecs'>> => ({
+  payloadCodecs: [
+    {
+      encode: async (payloads) => payloads.map((payload) => clean(payload, secrets)),
+      decode: async (payloads) => payloads,
+    },
+  ],
+});
+
+function clean(payload: Payload, secrets: Known): Payload {
+  const { metadata, data } = payload;
+  if (!data || !metadata?.encoding || decoder.decode(metadata.encoding) !== 'json/plain') return payload;
+  const value: unknown = JSON.parse(decoder.decode(data));
+  return { ...payload, data: encoder.encode(JSON.stringify(withoutSecrets(value, secrets))) };
+}

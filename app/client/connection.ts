@@ -1,0 +1,69 @@
+import { Client, Connection, defaultGrpcRetryOptions, makeGrpcRetryInterceptor } from '@temporalio/client';
+import { MedicError } from '../../src/domain/errors.js';
+import { ownSecrets } from '../../src/evidence/own-secrets.js';
+import { isLoopback } from '../../src/host/through-proxy.js';
+import { callDeadline } from './call-deadline.js';
+import { cleanPayloads } from './clean-payloads.js';
+import { securityFor } from './temporal-env.js';
+
+const CONNECT_WITHIN_MS = 5000;
+
+/** Which Temporal to talk to. */
+export interface ConnectOptions {
+  /** `host:port`. */
+  readonly address: string;
+  readonly namespace: string;
+  /** How long to try, in ms. Default 5 s. */
+  readonly withinMs?: number;
+}
+
+/** A client and the connection below it, which has to be closed. */
+export interface Connected {
+  readonly client: Client;
+  readonly connection: Connection;
+}
+
+/**
+ * Connects to Temporal. No secret is sent there. Every call on it has a deadline, and after an outage it is back within a second: gRPC's own back-off
+ * grows to two minutes.
+ *
+ * @throws MedicError `MEDIC_TEMPORAL_UNREACHABLE`
+ */
+export async function connectClient(options: ConnectOptions): Promise<Connected> {
+  const { namespace } = options;
+  const connection = await connect(options);
+  const dataConverter = cleanPayloads({ known: ownSecrets(process.env) });
+  return { connection, client: new Client({ connection, namespace, dataConverter }) };
+}
+
+async function connect(options: ConnectOptions): Promise<Connection> {
+  const connection = connectionFor(options);
+  try {
+    await connection.ensureConnected();
+    return connection;
+  } catch (error) {
+    // `Connection.connect` would leave its channel behind, which tries for ever and keeps the process alive.
+    await connection.close();
+    const { address } = options;
+    throw new MedicError(
+      'MEDIC_TEMPORAL_UNREACHABLE',
+      `no Temporal answers at ${address}: ${(error as Error).message}`,
+    );
+  }
+}
+
+function connectionFor({ address, withinMs = CONNECT_WITHIN_MS }: ConnectOptions): Connection {
+  return Connection.lazy({
+    address,
+    ...securityFor(address, process.env),
+    connectTimeout: withinMs,
+    channelArgs: {
+      'grpc.initial_reconnect_backoff_ms': 200,
+      'grpc.max_reconnect_backoff_ms': 1000,
+      // By itself gRPC asks a proxy for this machine, too.
+      ...(isLoopback(address) ? { 'grpc.enable_http_proxy': 0 } : {}),
+    },
+    // The deadline stands outside of the retries: it bounds all attempts together.
+    interceptors: [callDeadline(), makeGrpcRetryInterceptor(defaultGrpcRetryOptions())],
+  });
+}

@@ -1,0 +1,90 @@
+import { type Client, WorkflowNotFoundError } from '@temporalio/client';
+import type { LeaseAnswer, LeaseRequest } from '../../src/domain/dispatch/desk.js';
+import { type DeskState, openTickets, runsWithin } from '../../src/domain/dispatch/desk.js';
+import { actsOn, instant } from '../../src/domain/ids.js';
+import type { Report } from '../../src/domain/monitor/violation.js';
+import { inTurns } from '../../src/util/in-turns.js';
+import {
+  type DeskHolds,
+  type DeskInput,
+  type DeskPort,
+  deskId,
+  LISTED,
+  MESSAGES,
+  QUERIES,
+  WORKFLOWS,
+} from '../../workflows/contract.js';
+
+export interface DeskClientOptions {
+  readonly client: Client;
+  readonly taskQueue: string;
+  /** How long a subject is watched for a recurrence. */
+  readonly recurrenceMs: (subject: string) => number;
+  /** First number for a new desk. */
+  readonly firstNumber: (subject: string) => Promise<number>;
+  readonly now: () => number;
+}
+
+/** The server takes ten updates in flight on one workflow, over all its clients. */
+const UPDATES_IN_FLIGHT = 4;
+/** Other tickets are nice to know: a turn waits no longer for them. */
+const QUERY_MS = 3_000;
+
+/** `false`: there is no such desk. */
+async function heard(signal: () => Promise<void>): Promise<boolean> {
+  try {
+    await signal();
+    return true;
+  } catch (error) {
+    if (error instanceof WorkflowNotFoundError) return false;
+    throw error;
+  }
+}
+
+/** Talks to the desks through Temporal. A report starts its desk when there is none. */
+export function createDeskClient({ client, taskQueue, recurrenceMs, firstNumber, now }: DeskClientOptions): DeskPort {
+  const handle = (subject: string) => client.workflow.getHandle(deskId(subject));
+  const turns = inTurns(UPDATES_IN_FLIGHT);
+
+  return {
+    async report(report: Report) {
+      if (await heard(() => handle(report.subject).signal(MESSAGES.report, report))) return;
+      const input: DeskInput = {
+        subject: report.subject,
+        firstNumber: await firstNumber(report.subject),
+        recurrenceMs: recurrenceMs(report.subject),
+      };
+      await client.workflow.signalWithStart(WORKFLOWS.desk, {
+        workflowId: deskId(report.subject),
+        taskQueue,
+        args: [input],
+        signal: MESSAGES.report,
+        signalArgs: [report],
+        staticSummary: `dispatcher of ${report.subject}`,
+        memo: { [LISTED.desk]: { back: false } satisfies DeskHolds },
+      });
+    },
+    lease: (request: LeaseRequest) =>
+      turns(() =>
+        handle(actsOn(request)).executeUpdate<LeaseAnswer, [LeaseRequest]>(MESSAGES.lease, {
+          args: [request],
+        }),
+      ),
+    async release({ subject, ...release }) {
+      await handle(subject).signal(MESSAGES.release, release);
+    },
+    async recentRuns(of) {
+      const desk = await handle(of.subject).query<DeskState>(QUERIES.desk);
+      return runsWithin(desk.acts, of, instant(now()));
+    },
+    async openTickets(subject) {
+      try {
+        const ask = () => handle(subject).query<DeskState>(QUERIES.desk);
+        const desk = await client.withDeadline(Date.now() + QUERY_MS, ask);
+        return openTickets(desk).map(({ id, target }) => ({ ticket: id, target }));
+      } catch {
+        return [];
+      }
+    },
+  };
+}

@@ -1,0 +1,35 @@
+import type { Client } from '@temporalio/client';
+import type { DeskState } from '../../src/domain/dispatch/desk.js';
+import { type DeskHolds, deskId, LISTED, QUERIES } from '../../workflows/contract.js';
+import { allSettled } from './all-settled.js';
+
+/** A desk and what it remembers. */
+export interface NamedDesk {
+  readonly subject: string;
+  readonly desk: DeskState;
+}
+
+const QUERY_MS = 8_000;
+
+/** All desks that run, by their subjects. Throws what the client throws when nothing answers. */
+export const readDesks = (client: Client): Promise<readonly NamedDesk[]> => readThose(client, () => true);
+
+/** Those where somebody holds something back: they say so in lists, except where a version before this one began them. */
+export const readHoldingDesks = (client: Client): Promise<readonly NamedDesk[]> =>
+  readThose(client, (memo) => (memo?.[LISTED.desk] as DeskHolds | undefined)?.back !== false);
+
+async function readThose(
+  client: Client,
+  isWanted: (memo: Readonly<Record<string, unknown>> | undefined) => boolean,
+): Promise<readonly NamedDesk[]> {
+  const subjects: string[] = [];
+  const query = 'WorkflowType = "desk" AND ExecutionStatus = "Running"';
+  for await (const { workflowId, memo } of client.workflow.list({ query, pageSize: 1_000 }))
+    if (isWanted(memo)) subjects.push(workflowId.replace(/^desk\//, ''));
+  return allSettled(subjects.sort().map(async (subject) => ({ subject, desk: await readDesk(client, subject) })));
+}
+
+const readDesk = (client: Client, subject: string): Promise<DeskState> =>
+  client.withDeadline(Date.now() + QUERY_MS, () =>
+    client.workflow.getHandle(deskId(subject)).query<DeskState>(QUERIES.desk),
+  );

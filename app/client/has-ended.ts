@@ -1,0 +1,23 @@
+import type { Client } from '@temporalio/client';
+import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
+import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
+import { ATTRIBUTES } from '../../workflows/ticket-start.js';
+import { isNotFound } from './open-run.js';
+
+const DESCRIBE_MS = 8_000;
+
+/** Is it closed? `false` also for one that the server does not know. */
+export async function hasEnded(client: Client, ticket: TicketId): Promise<boolean> {
+  const handle = client.workflow.getHandle(ticketWorkflowId(ticket));
+  try {
+    const { status, typedSearchAttributes } = await client.withDeadline(Date.now() + DESCRIBE_MS, () =>
+      handle.describe(),
+    );
+    // It tells of its end before its workflow ends.
+    const phase = typedSearchAttributes.get(ATTRIBUTES.phase) as Phase | undefined;
+    return status.name !== 'RUNNING' || (phase !== undefined && isClosed(phase));
+  } catch (error) {
+    if (await isNotFound(error)) return false;
+    throw error;
+  }
+}

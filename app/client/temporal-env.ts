@@ -1,0 +1,93 @@
+import { readFileSync } from 'node:fs';
+import type { TLSConfig } from '@temporalio/client';
+import type { ProxyConfig } from '@temporalio/common/lib/internal-non-workflow/index.js';
+import { switchOf } from '../../src/config/switch.js';
+import { MedicError } from '../../src/domain/errors.js';
+import { oneLine } from '../../src/domain/text/plain-text.js';
+import { isLoopback } from '../../src/host/through-proxy.js';
+
+type Env = Readonly<Record<string, string | undefined>>;
+
+/** A Temporal cluster that is there already. */
+export interface TemporalPlace {
+  /** `host:port` */
+  readonly address: string;
+  readonly namespace: string;
+}
+
+/** The one that TEMPORAL_ADDRESS and TEMPORAL_NAMESPACE (`default`) name; `null`: Medic brings its own. */
+export function temporalOf({ TEMPORAL_ADDRESS, TEMPORAL_NAMESPACE }: Env): TemporalPlace | null {
+  if (!TEMPORAL_ADDRESS) return null;
+  return { address: TEMPORAL_ADDRESS, namespace: TEMPORAL_NAMESPACE || 'default' };
+}
+
+export interface TemporalSecurity {
+  readonly tls?: TLSConfig | true;
+  readonly apiKey?: string;
+}
+
+/**
+ * How the cluster of TEMPORAL_ADDRESS is talked to, by the variables of its own command line: TEMPORAL_API_KEY, TEMPORAL_TLS,
+ * TEMPORAL_TLS_SERVER_CA_CERT_PATH, TEMPORAL_TLS_CLIENT_CERT_PATH, TEMPORAL_TLS_CLIENT_KEY_PATH, TEMPORAL_TLS_SERVER_NAME.
+ * Any other address is one of our own on loopback, which needs nothing of it.
+ *
+ * @throws MedicError `MEDIC_SECRET_MISSING` for a file that cannot be read, `MEDIC_CONFIG_INVALID` for a TEMPORAL_TLS that is
+ *   neither yes nor no
+ */
+export function securityFor(address: string, env: Env): TemporalSecurity {
+  if (address !== env.TEMPORAL_ADDRESS) return {};
+  const apiKey = env.TEMPORAL_API_KEY;
+  const tls = tlsOf(env) ?? (isAsked(env.TEMPORAL_TLS) || apiKey ? true : undefined);
+  return { ...(tls === undefined ? {} : { tls }), ...(apiKey ? { apiKey } : {}) };
+}
+
+/**
+ * The proxy through which a worker reaches a cluster that is not on this machine, by the variables that gRPC knows: `grpc_proxy`,
+ * `https_proxy`, `http_proxy`, `no_proxy`. Clients read them by themselves; the part of a worker that polls does not.
+ */
+export function proxyFor(address: string, env: Env): { readonly proxy?: ProxyConfig } {
+  const given = env.grpc_proxy || env.https_proxy || env.http_proxy;
+  if (!given || !URL.canParse(given) || isLoopback(address) || isExempt(address, env)) return {};
+  const { hostname, port, username, password } = new URL(given);
+  const login = { username: decodeURIComponent(username), password: decodeURIComponent(password) };
+  const proxy = { type: 'http-connect', targetHost: `${hostname}:${port || 80}` } as const;
+  return { proxy: username ? { ...proxy, basicAuth: login } : proxy };
+}
+
+const isExempt = (address: string, { no_grpc_proxy, no_proxy }: Env): boolean =>
+  (no_grpc_proxy || no_proxy || '')
+    .split(',')
+    .map((host) => host.trim())
+    .some((host) => host !== '' && address.replace(/:\d+$/, '').endsWith(host));
+
+function isAsked(tls: string | undefined): boolean {
+  if (!tls) return false;
+  const isOn = switchOf(tls);
+  if (isOn !== undefined) return isOn;
+  throw new MedicError(
+    'MEDIC_CONFIG_INVALID',
+    `TEMPORAL_TLS must be \`true\` or \`false\`, not \`${oneLine(tls, 60)}\``,
+  );
+}
+
+function tlsOf(env: Env): TLSConfig | null {
+  const ca = fileOf(env.TEMPORAL_TLS_SERVER_CA_CERT_PATH);
+  const crt = fileOf(env.TEMPORAL_TLS_CLIENT_CERT_PATH);
+  const key = fileOf(env.TEMPORAL_TLS_CLIENT_KEY_PATH);
+  const name = env.TEMPORAL_TLS_SERVER_NAME;
+  if (!ca && !crt && !key && !name) return null;
+  return {
+    ...(ca ? { serverRootCACertificate: ca } : {}),
+    ...(name ? { serverNameOverride: name } : {}),
+    ...(crt && key ? { clientCertPair: { crt, key } } : {}),
+  };
+}
+
+function fileOf(path: string | undefined): Buffer | null {
+  if (!path) return null;
+  try {
+    return readFileSync(path);
+  } catch {
+    throw new MedicError('MEDIC_SECRET_MISSING', `the file ${path}`);
+  }
+}

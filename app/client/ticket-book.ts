@@ -1,0 +1,157 @@
+import type { Client } from '@temporalio/client';
+import { MedicError } from '../../src/domain/errors.js';
+import { parseTicketId, type TicketId, ticketId, ticketWorkflowId } from '../../src/domain/ids.js';
+import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
+import type { Ticket } from '../../src/domain/ticket/ticket.js';
+import type { TrailEvent } from '../../src/domain/ticket/trail.js';
+import type { Archive, ArchivedTicket } from '../../src/evidence/archive.js';
+import { inTurns } from '../../src/util/in-turns.js';
+import { LISTED, QUERIES, type TicketRow, type TicketStatus } from '../../workflows/contract.js';
+import { allSettled } from './all-settled.js';
+import { archivedStatus } from './archived-status.js';
+import { isNotFound, openRunOf } from './open-run.js';
+
+export interface TicketBookOptions {
+  /** `null`: Temporal cannot be reached or no instance runs; only the archive is read. */
+  readonly client: Client | null;
+  readonly archive: Archive;
+}
+
+/** Reads tickets wherever they are: open ones by query, closed ones from the archive, which needs no worker. */
+export interface TicketBook {
+  /** `tikv/42`, or `42` when all known tickets are of one subject. Throws `MEDIC_TICKET_UNKNOWN`. */
+  resolve(text: string): Promise<TicketId>;
+  list(): Promise<TicketStatus[]>;
+  /** Those whose workflows run, without asking each: their worker may have enough to do. */
+  listRunning(): Promise<TicketRow[]>;
+  /** Those that are not closed, without reading the others. `running`: where somebody else has listed them. */
+  listOpen(running?: readonly TicketRow[]): Promise<TicketRow[]>;
+  /** How many there are, open and closed, as far as that is told without reading them. */
+  count(): Promise<number>;
+  status(id: TicketId): Promise<TicketStatus>;
+  /** All that it remembers. */
+  ticket(id: TicketId): Promise<Ticket>;
+  /** Events after a sequence number. */
+  trail(id: TicketId, after?: number): Promise<readonly TrailEvent[]>;
+  archived(id: TicketId): Promise<ArchivedTicket | null>;
+  /** The archived history of one of its runs. */
+  historyOf(id: TicketId, run: string): Promise<string | null>;
+}
+
+/** A query needs a worker; without one it fails only after half a minute. */
+const QUERY_MS = 8_000;
+const QUERIES_AT_ONCE = 64;
+
+export function createTicketBook({ client, archive }: TicketBookOptions): TicketBook {
+  async function ask<T>(
+    id: TicketId,
+    query: string,
+    args: readonly unknown[],
+    fallback: (a: ArchivedTicket) => T,
+  ): Promise<T> {
+    const archived = await archive.load(id);
+    // One that was archived may be open again, after a reset.
+    if (archived && !(client && (await openRunOf(client, id)))) return fallback(archived);
+    const live = client && (await queryLive<T>(client, id, query, args));
+    if (live) return live.value;
+    if (archived) return fallback(archived);
+    throw new MedicError('MEDIC_TICKET_UNKNOWN', `there is no ticket ${id}`);
+  }
+
+  const turns = inTurns(QUERIES_AT_ONCE);
+  const book: TicketBook = {
+    async resolve(text) {
+      if (parseTicketId(text)) return text as TicketId;
+      if (!/^[1-9][0-9]*$/.test(text)) throw new MedicError('MEDIC_TICKET_UNKNOWN', `\`${text}\` is no ticket id`);
+      const known = await book.list();
+      // A number alone means an incident, as long as there is one.
+      const incidents = known.filter(({ isErrand }) => !isErrand);
+      const subjects = new Set((incidents.length > 0 ? incidents : known).map((status) => status.subject));
+      const [only] = subjects;
+      if (only && subjects.size === 1) return ticketId(only, Number(text));
+      throw new MedicError(
+        'MEDIC_TICKET_UNKNOWN',
+        `\`${text}\` needs its subject: ${[...subjects].join(', ') || 'no ticket is known'}`,
+      );
+    },
+    async list() {
+      const archived = new Map((await archive.list()).map((a) => [a.ticket.id, archivedStatus(a)]));
+      const listed = client ? await listedTickets(client) : new Map<TicketId, boolean>();
+      const asked = [...listed].flatMap(([id, isOpen]) => (isOpen || !archived.has(id) ? [id] : []));
+      const live = await allSettled(asked.map((id) => book.status(id).catch(nullIfUnknown)));
+      for (const status of live) if (status) archived.set(status.ticket, status);
+      return [...archived.values()].sort(byAge);
+    },
+    async listRunning() {
+      const running = client ? await runningTickets(client) : [];
+      // A ticket that a version before this one began says nothing in lists until it moves.
+      const rows = running.map(({ id, row }) => turns(async () => row ?? book.status(id).catch(nullIfUnknown)));
+      return (await allSettled(rows)).filter((row) => row !== null);
+    },
+    async listOpen(listed) {
+      const asked = Promise.resolve(listed ?? book.listRunning());
+      const ids = asked.then((running) => new Set(running.map(({ ticket }) => ticket)));
+      const [running, archived] = await allSettled([asked, archive.listOpen(ids)]);
+      const open = new Map<TicketId, TicketRow>(archived.map((a) => [a.ticket.id, archivedStatus(a)]));
+      for (const row of running) open.set(row.ticket, row);
+      return [...open.values()].filter(({ phase }) => !isClosed(phase as Phase)).sort(byAge);
+    },
+    count: async () =>
+      new Set([...(await archive.ids()), ...(client ? (await runningTickets(client)).map(({ id }) => id) : [])]).size,
+    status: (id) => ask(id, QUERIES.status, [], archivedStatus),
+    ticket: (id) => ask(id, QUERIES.ticket, [], ({ ticket }) => ticket),
+    trail: (id, after = 0) =>
+      ask(id, QUERIES.trail, [after], (archived) => archived.trail.filter((e) => e.seq > after)),
+    archived: (id) => archive.load(id),
+    historyOf: (id, run) => archive.historyOf(id, run),
+  };
+  return book;
+}
+
+const byAge = (a: TicketRow, b: TicketRow): number => Number(a.openedAt > b.openedAt) - Number(a.openedAt < b.openedAt);
+
+/** A ticket may end between two questions; one that does not answer must not be missing from a list. */
+function nullIfUnknown(error: unknown): null {
+  if (error instanceof MedicError && error.code === 'MEDIC_TICKET_UNKNOWN') return null;
+  throw error;
+}
+
+async function queryLive<T>(
+  client: Client,
+  id: TicketId,
+  query: string,
+  args: readonly unknown[],
+): Promise<{ value: T } | null> {
+  try {
+    const handle = client.workflow.getHandle(ticketWorkflowId(id));
+    return {
+      value: await client.withDeadline(Date.now() + QUERY_MS, () => handle.query<T, unknown[]>(query, ...args)),
+    };
+  } catch (error) {
+    if (await isNotFound(error)) return null;
+    throw error;
+  }
+}
+
+interface RunningTicket {
+  readonly id: TicketId;
+  readonly row: TicketRow | undefined;
+}
+
+async function runningTickets(client: Client): Promise<RunningTicket[]> {
+  const running: RunningTicket[] = [];
+  const query = 'WorkflowType = "ticket" AND ExecutionStatus = "Running"';
+  for await (const { workflowId, memo } of client.workflow.list({ query, pageSize: 1_000 }))
+    running.push({ id: workflowId.replace(/^ticket\//, '') as TicketId, row: memo?.[LISTED.ticket] as TicketRow });
+  return running.filter(({ id }) => parseTicketId(id));
+}
+
+/** Every ticket that the server still knows, and whether one of its runs is open. */
+async function listedTickets(client: Client): Promise<Map<TicketId, boolean>> {
+  const listed = new Map<TicketId, boolean>();
+  for await (const { workflowId, status } of client.workflow.list({ query: 'WorkflowType = "ticket"' })) {
+    const id = workflowId.replace(/^ticket\//, '') as TicketId;
+    if (parseTicketId(id)) listed.set(id, listed.get(id) === true || status.name === 'RUNNING');
+  }
+  return listed;
+}

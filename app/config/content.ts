@@ -1,0 +1,34 @@
+import { join } from 'node:path';
+import { agentFile } from '../../src/config/agent.js';
+import { readConfigText } from '../../src/config/yaml-file.js';
+import { packageRoot } from '../../src/util/package-root.js';
+
+/** Absolute paths of the versioned content that this package ships: who works, who thinks, what may run and what it may cost. */
+export interface ContentFiles {
+  readonly policyFile: string;
+  readonly budgetFile: string;
+  readonly agentFile: string;
+  readonly modelsFile: string;
+  readonly systemPromptFile: string;
+}
+
+export function contentFiles(): ContentFiles {
+  const file = (...parts: string[]) => join(packageRoot(), ...parts);
+  return {
+    policyFile: file('policies', 'lab.yaml'),
+    budgetFile: file('policies', 'budget.yaml'),
+    agentFile: agentFile(file('agents', 'on-call-triage.md')),
+    modelsFile: file('agents', 'models.yaml'),
+    systemPromptFile: file('agents', 'prompts', 'system.md'),
+  };
+}
+
+/** Where all agents lie, a folder each. */
+export const agentsFolder = (): string => join(packageRoot(), 'agents');
+
+/** What a prompt takes the place of: only an agent names its actions. Throws `MEDIC_CONFIG_*` for one that cannot be read. */
+export async function contentWith(prompt: string): Promise<Partial<ContentFiles>> {
+  const { text } = await readConfigText(agentFile(prompt));
+  const [, head = ''] = text.split(/^---$/m);
+  return /^actions:/m.test(head) ? { agentFile: prompt } : { systemPromptFile: prompt };
+}

@@ -1,0 +1,39 @@
+import type { Host } from '../../src/host/host.js';
+import { createLocalHost, type LocalHost } from '../../src/host/local.js';
+import { createSshHost } from '../../src/host/ssh.js';
+import { createSupervisedHost } from '../../src/host/supervised.js';
+import type { HostSettings } from '../../src/subject/settings.js';
+
+export interface WayDeps {
+  readonly path: string;
+  /** Of whoever started this: `ssh` needs its HOME and its agent. */
+  readonly env: Readonly<Record<string, string | undefined>>;
+}
+
+/** How commands get to a host of medic.yaml; `null`: they do not. */
+export function wayTo({ name, address, transport, ssh }: HostSettings, { path, env }: WayDeps): Host | null {
+  const kept = Object.fromEntries(
+    ['HOME', 'USER', 'SSH_AUTH_SOCK'].flatMap((key) => (env[key] === undefined ? [] : [[key, env[key]]])),
+  );
+  switch (transport) {
+    case 'none':
+      return null;
+    case 'local':
+      return ofThisMachine(createLocalHost({ name, path }));
+    case 'ssh':
+      return createSshHost({ name, address, ...ssh, from: createLocalHost({ name: 'here', path, env: kept }) });
+  }
+}
+
+/** Elsewhere than on Linux nobody tells what a command takes. */
+const ofThisMachine = (from: LocalHost): Host =>
+  process.platform === 'linux'
+    ? createSupervisedHost({ name: from.name, enter: 'bash --noprofile --norc', from, explain: (words) => words })
+    : from;
+
+/** Those hosts that can be asked, by name. */
+export function openHosts(hosts: readonly HostSettings[], env: WayDeps['env']): ReadonlyMap<string, Host> {
+  const path = env.PATH || '/usr/bin:/bin';
+  const ways = hosts.map((host) => [host.name, wayTo(host, { path, env })] as const);
+  return new Map(ways.flatMap(([name, way]) => (way ? [[name, way]] : [])));
+}

@@ -1,0 +1,27 @@
+import { agentNames } from '../../src/config/agent.js';
+import type { KnownNames } from '../../src/config/check-names.js';
+import { ROLL_BACK } from '../../src/source/roll-back.js';
+import type { KnownType } from '../../src/subject/type.js';
+import { KNOWN_TYPES, SUBJECT_TYPES } from '../../subjects/registry.js';
+import { agentsFolder } from './content.js';
+
+let known: Promise<KnownNames> | undefined;
+
+/** What configuration files may name and is no setting itself: the catalogue of actions, the agents, the subject of a lab. */
+export function knownNames(): Promise<KnownNames> {
+  known ??= readNames();
+  return known;
+}
+
+async function readNames(): Promise<KnownNames> {
+  const types = SUBJECT_TYPES.map(({ name }) => name);
+  const subjects: Awaited<ReturnType<KnownType['knowledge']>>[] = [];
+  // One after the other: they share much of their code.
+  for (const type of KNOWN_TYPES) subjects.push(await type.knowledge());
+  return {
+    subjects: KNOWN_TYPES.map(({ name }) => name),
+    types,
+    actions: [...new Set([...subjects.flatMap(({ actions }) => actions.map(({ name }) => name)), ROLL_BACK])],
+    agents: await agentNames(agentsFolder()),
+  };
+}

@@ -1,0 +1,108 @@
+import { existsSync } from 'node:fs';
+import * as z from 'zod';
+import { checkNames, type KnownNames } from '../../src/config/check-names.js';
+import { Deploys } from '../../src/config/deploys.js';
+import { Intake, type IntakeConfig } from '../../src/config/intake.js';
+import { type KnowledgeConfig, KnowledgePlace } from '../../src/config/knowledge.js';
+import { measuredDeploys } from '../../src/config/measured-deploys.js';
+import { differ } from '../../src/config/name.js';
+import { placeFiles } from '../../src/config/named-files.js';
+import { type NotifyTarget, PAGED, Target } from '../../src/config/notify.js';
+import { AUTHORITY, checkPeople, toAuthority } from '../../src/config/people.js';
+import { Tools, type ToolsConfig } from '../../src/config/tools.js';
+import { tellsKnown, Waits, type WaitsConfig, waitsOf } from '../../src/config/waits.js';
+import { parseYaml, readConfigText } from '../../src/config/yaml-file.js';
+import type { YamlText } from '../../src/config/yaml-source.js';
+import type { DeployRule } from '../../src/domain/agents/deploy-rule.js';
+import { NOTIFICATION_KINDS, type NotificationKind } from '../../src/domain/ticket/notification.js';
+import { type Authority, NOBODY } from '../../src/policy/authority.js';
+import { namesInMedic } from './medic-names.js';
+import { type FleetSubject, Subjects } from './subject.js';
+
+export const Medic = z
+  .strictObject({
+    version: z.literal(1),
+    notify: z.array(Target).default([]).superRefine(differ),
+    waits: Waits.optional(),
+    ...AUTHORITY,
+    subjects: Subjects,
+    intake: Intake,
+    knowledge: KnowledgePlace,
+    tools: Tools.optional(),
+    deploys: Deploys,
+  })
+  .describe('medic.yaml')
+  .superRefine(tellsKnown)
+  .superRefine(checkPeople);
+
+export interface MedicConfig {
+  readonly notify: readonly NotifyTarget[];
+  /** Who may answer, and how much runs without an answer. */
+  readonly authority: Authority;
+  readonly waits: WaitsConfig;
+  /** The clusters under care; none: the lab of the home. */
+  readonly subjects: readonly FleetSubject[];
+  /** Absent: no alerts are taken. */
+  readonly intake?: IntakeConfig;
+  /** Absent: `knowledge/` beside the file, and nothing is published elsewhere. */
+  readonly knowledge?: KnowledgeConfig;
+  /** What can be asked beside any service. Those of a subject hold for it alone. */
+  readonly tools?: ToolsConfig;
+  /** What deploys are held against. Absent: nothing. */
+  readonly deploys?: readonly DeployRule[];
+  /** What is read all the same, and should be written in another way or not at all. */
+  readonly warnings?: readonly string[];
+}
+
+/**
+ * Loads `medic.yaml`, which belongs to the people of one installation. Without the file nobody is told, nobody is known,
+ * and only the lab of the home is cared for.
+ *
+ * @param path - `null`: there is none
+ * @param known - what else its names are told by
+ * @throws MedicError `MEDIC_CONFIG_*` with file, line and column
+ */
+export async function loadMedic(path: string | null, known: KnownNames = {}): Promise<MedicConfig> {
+  if (path === null || !existsSync(path))
+    return { notify: [], authority: NOBODY, waits: waitsOf(undefined), subjects: [] };
+  return parseMedic({ path, text: (await readConfigText(path)).text }, known);
+}
+
+/** The text of a medic.yaml, whose files are named from the folder of `path`. Throws `MEDIC_CONFIG_*`. */
+export function parseMedic(text: YamlText, known: KnownNames = {}): MedicConfig {
+  // The repository of a deploy is a name, and no file.
+  const { deploys, ...places } = parseYaml(text, Medic);
+  const { value, warnings: ofFiles } = placeFiles(places, text.path);
+  const warnings = [
+    ...ofFiles,
+    ...uselessIn({ ...value, deploys }).map((why) => `${text.path}: ${why}`),
+    ...checkNames(text, namesInMedic({ ...value, deploys }, known)),
+  ];
+  const { notify, waits, subjects: named, intake, knowledge, tools, ...rest } = value;
+  // What is said of all holds for each that says nothing else.
+  const subjects = tools ? named.map((subject) => ({ ...subject, tools: { ...tools, ...subject.tools } })) : named;
+  return {
+    notify: notify.map((target) => ({ ...target, on: target.on ?? usualKinds(target) })),
+    authority: toAuthority(rest),
+    waits: waitsOf(waits),
+    subjects,
+    ...(intake ? { intake } : {}),
+    ...(knowledge ? { knowledge } : {}),
+    ...(tools ? { tools } : {}),
+    ...(deploys ? { deploys } : {}),
+    ...(warnings.length > 0 ? { warnings } : {}),
+  };
+}
+
+function uselessIn(config: z.infer<typeof Medic>): readonly string[] {
+  const { tools, deploys = [], subjects } = config;
+  return [
+    ...(tools && subjects.length === 0 && deploys.length === 0 ? ['`tools` are for subjects, and it names none'] : []),
+    ...(measuredDeploys(config).length === deploys.length
+      ? []
+      : ['`deploys` are measured by `tools.prometheus`, which it does not name']),
+  ];
+}
+
+const usualKinds = ({ type }: z.infer<typeof Target>): readonly NotificationKind[] =>
+  type === 'pagerduty' ? PAGED : NOTIFICATION_KINDS;

@@ -1,0 +1,89 @@
+import { dirname, isAbsolute, join, resolve } from 'node:path';
+import type { Host } from '../../src/host/host.js';
+import { createOwnHost, OWN_HOST } from '../../src/host/own-host.js';
+import { type ReadyPlaybook, withPlaybooks } from '../../src/playbooks/actions.js';
+import { type Ansible, type AnsibleSearch, findAnsible } from '../../src/playbooks/ansible/program.js';
+import { makeReady, type ReadyPlay } from '../../src/playbooks/ansible/workshop.js';
+import { type LoadedPlaybook, loadPlaybooks } from '../../src/playbooks/load.js';
+import type { Subject } from '../../src/subject/protocol.js';
+import type { HostSettings } from '../../src/subject/settings.js';
+import type { OpenSubject } from '../../src/subject/type.js';
+import { packageRoot } from '../../src/util/package-root.js';
+
+type Env = Readonly<Record<string, string | undefined>>;
+
+export interface PlaybookPlace {
+  /** Of its subject. */
+  readonly type: string;
+  /** The team's own; absent: only those that come with Medic. */
+  readonly folder: string | undefined;
+}
+
+/** Playbooks for one type of subjects, the team's own first. One of them takes the place of a shipped one of its name. */
+export async function installedPlaybooks({ type, folder }: PlaybookPlace): Promise<readonly LoadedPlaybook[]> {
+  const own = folder === undefined ? [] : await loadPlaybooks(folder);
+  const shipped = await shippedPlaybooks();
+  const names = new Set(own.map(({ name }) => name));
+  return [...own, ...shipped.filter(({ name }) => !names.has(name))].filter(({ subjects }) => subjects.includes(type));
+}
+
+let shipped: Promise<readonly LoadedPlaybook[]> | undefined;
+
+/** Those that come with Medic. They do not change while it runs, and a worker may care for hundreds of subjects. */
+function shippedPlaybooks(): Promise<readonly LoadedPlaybook[]> {
+  shipped ??= loadPlaybooks(join(packageRoot(), 'playbooks'), true);
+  return shipped;
+}
+
+/** A subject with the playbooks that any of its type has: as the worker of a lab knows it. */
+export async function withShipped(subject: Subject<unknown>, type: string): Promise<Subject<unknown>> {
+  const all = await installedPlaybooks({ type, folder: undefined });
+  const usable = all.filter(({ projects }) => projects.size === 0);
+  return withPlaybooks(
+    subject,
+    usable.map((playbook) => ({ playbook, plays: new Map() })),
+  );
+}
+
+/** Where a private Ansible lies, and copies of what plays load: the user's cache. */
+export function playbookCache({ XDG_CACHE_HOME = '', HOME = '/' }: Env): string {
+  return join(isAbsolute(XDG_CACHE_HOME) ? XDG_CACHE_HOME : join(HOME, '.cache'), 'medic', 'ansible');
+}
+
+export const ansibleSearch = (env: Env): AnsibleSearch => ({
+  folder: join(playbookCache(env), 'core'),
+  path: env.PATH || '/usr/bin:/bin',
+});
+
+export interface EquipDeps {
+  readonly hosts: readonly HostSettings[];
+  readonly env: Env;
+  readonly warn: (why: string) => void;
+}
+
+/** A subject with its playbooks among the actions. Plays need an Ansible; without one they are left out, and that is told. */
+export async function equip(open: OpenSubject, place: PlaybookPlace, deps: EquipDeps): Promise<OpenSubject> {
+  const all = await installedPlaybooks(place);
+  const needAnsible = all.filter(({ projects }) => projects.size > 0);
+  const ansible = needAnsible.length > 0 && deps.hosts.length > 0 ? await findAnsible(ansibleSearch(deps.env)) : null;
+  const usable = ansible ? all : all.filter((one) => !needAnsible.includes(one));
+  const left = needAnsible.filter((one) => !usable.includes(one) && !one.isShipped);
+  if (left.length > 0)
+    deps.warn(`no Ansible was found, so these playbooks are not used: ${left.map(({ name }) => name).join(', ')}`);
+  const ready = await Promise.all(usable.map((playbook) => readyPlaybook(playbook, deps)));
+  const hosts = ansible ? new Map([...open.hosts, [OWN_HOST, hereWith(ansible, deps.env)]]) : open.hosts;
+  return { ...open, subject: withPlaybooks(open.subject, ready), hosts };
+}
+
+/** With its plays ready to run for these hosts. */
+async function readyPlaybook(playbook: LoadedPlaybook, { env, hosts }: EquipDeps): Promise<ReadyPlaybook> {
+  const folder = join(playbookCache(env), 'plays');
+  const plays = new Map<string, ReadyPlay>();
+  for (const [play, project] of playbook.projects)
+    plays.set(play, await makeReady({ play: resolve(dirname(playbook.file), play), project }, { folder, hosts }));
+  return { playbook, plays };
+}
+
+/** This machine, for plays. */
+export const hereWith = ({ bin }: Ansible, env: Env): Host =>
+  createOwnHost({ env, first: [bin], also: { ANSIBLE_NOCOLOR: '1' } });

@@ -1,0 +1,49 @@
+import { join } from 'node:path';
+import { MedicError } from '../../src/domain/errors.js';
+import { contentWith } from '../config/content.js';
+import { type CampaignFiles, openCampaign } from './files.js';
+import { medicIn } from './medic.js';
+import { NOBODY, type Operator } from './operator.js';
+import type { Arm, Trial } from './scoring/campaign.js';
+import type { Judged } from './scoring/record.js';
+
+export interface Assignment {
+  readonly home: string;
+  readonly files: CampaignFiles;
+  readonly arm: Arm;
+}
+
+/** Who cares for the service in a trial, and the trial as it is played: one that was recorded hits again what it hit. */
+export async function assign(trial: Trial, { home, files, arm }: Assignment): Promise<[Operator, Trial]> {
+  const folder = files.folderOf(trial);
+  switch (arm.operator) {
+    case 'none':
+      return [NOBODY, trial];
+    case 'rules':
+      return [medicIn(folder, { reasoner: { kind: 'rules' } }), trial];
+    case 'claude': {
+      const { model } = arm;
+      const prompt = files.promptOf(arm);
+      const content = prompt === null ? {} : await contentWith(prompt);
+      return [medicIn(folder, { reasoner: { kind: 'claude', ...(model && { model }) }, content }), trial];
+    }
+    case 'recorded': {
+      const { seed, thoughtIn } = recordingFor(trial, { home, files, arm });
+      return [medicIn(folder, { reasoner: { kind: 'recorded-home', home: thoughtIn } }), { ...trial, seed }];
+    }
+  }
+}
+
+/** The first time that a fault is tried repeats the first one that was recorded with it, and so on. */
+function recordingFor(trial: Trial, { home, files, arm }: Assignment): { seed: number; thoughtIn: string } {
+  const [campaign = '', of = ''] = arm.answersOf?.split('/') ?? [];
+  const recorded = openCampaign(home, campaign);
+  const isAlike = (one: Trial) => one.fault === trial.fault;
+  const found = recorded
+    .records()
+    .filter((record): record is Judged => record.kind === 'judged' && record.trial.arm === of && isAlike(record.trial));
+  const turn = files.trials.filter((one) => one.arm === arm.name && isAlike(one) && one.number < trial.number).length;
+  const chosen = found[turn % Math.max(1, found.length)];
+  if (!chosen) throw new MedicError('MEDIC_EVAL_UNKNOWN', `${arm.answersOf} has no trial of ${trial.fault}`);
+  return { seed: chosen.trial.seed, thoughtIn: join(recorded.folderOf(chosen.trial), 'medic') };
+}

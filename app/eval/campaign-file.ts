@@ -1,0 +1,113 @@
+import * as z from 'zod';
+import type { Decoys } from '../../chaos/lab.js';
+import { differ, name } from '../../src/config/name.js';
+import { parseYaml } from '../../src/config/yaml-file.js';
+import type { YamlText } from '../../src/config/yaml-source.js';
+import type { Campaign } from './scoring/campaign.js';
+import { NO_FAULT, planTrials } from './scoring/campaign.js';
+
+const MOST_TRIALS = 1_000;
+const MOST_BESIDE = 0.9;
+const SHARE = 'must be a share like `20%`, below 100%';
+
+const Arm = z
+  .strictObject({
+    /** Absent: as its operator. */
+    name: name('claude-small').optional(),
+    operator: z.enum(['none', 'rules', 'claude', 'recorded']),
+    model: z.string().min(1).optional(),
+    prompt: z.string().min(1).optional(),
+    answersOf: z
+      .string()
+      .regex(/^[a-z][a-z0-9-]*\/[a-z][a-z0-9-]*$/, { error: 'must be an arm of a campaign like `weekly/claude`' })
+      .optional(),
+    repeats: z.int().min(1).max(100),
+  })
+  .describe('an arm')
+  .refine(({ operator, model }) => model === undefined || operator === 'claude', {
+    error: 'has a `model`, which only `operator: claude` takes',
+  })
+  .refine(({ operator, prompt }) => prompt === undefined || operator === 'claude', {
+    error: 'has a `prompt`, which only `operator: claude` takes',
+  })
+  .refine(({ operator, answersOf }) => (answersOf !== undefined) === (operator === 'recorded'), {
+    error: 'needs both or none of `operator: recorded` and `answersOf`',
+  })
+  .transform(({ name: own, ...arm }) => ({ name: own ?? arm.operator, ...arm }));
+
+const Share = z
+  .string({ error: SHARE })
+  .regex(/^[0-9]{1,2} ?%$/, { error: SHARE })
+  .transform((text) => Number.parseInt(text, 10) / 100);
+
+const CampaignFile = z
+  .strictObject({
+    version: z.literal(1),
+    name: name('tikv-weekly'),
+    subject: z.string().min(1),
+    lab: z.enum(['local', 'machines']).default('local'),
+    programs: z.record(z.string(), z.string().min(1)).optional(),
+    profile: z.enum(['fast', 'real']).default('fast'),
+    faults: z.union([z.literal('all'), z.array(z.string().min(1)).min(1)], {
+      error: 'must be `all`, or a list of names that `medic chaos list` shows',
+    }),
+    arms: z.array(Arm).min(1).superRefine(differ),
+    withoutFault: Share.default(0.2),
+    /** Faults beside those above that pass by themselves. */
+    transients: Share.default(0),
+    /** The same, of those that look like one above and are another. */
+    lookalikes: Share.default(0),
+    demand: z.enum(['steady', 'growing', 'hot-key']).default('steady'),
+    parallel: z.int().min(1).max(16).default(1),
+    seed: z.int().min(0).default(1),
+    mostUsd: z.number().min(0).default(10),
+  })
+  .describe('a campaign');
+
+/** What can be tried with one kind of service, by name. */
+export interface KnownFaults {
+  readonly faults: readonly string[];
+  readonly decoys: Readonly<Record<Campaign['lab'], Decoys>>;
+}
+
+/**
+ * Reads a campaign. Throws `MEDIC_CONFIG_*` with line and column.
+ *
+ * @param known - by kind of service
+ */
+export function parseCampaign(text: YamlText, known: ReadonlyMap<string, KnownFaults>): Campaign {
+  const checked = CampaignFile.superRefine(({ subject, faults, lab, programs }, context) => {
+    const all = known.get(subject)?.faults;
+    const say = (path: readonly (string | number)[], message: string, input: unknown) =>
+      context.addIssue({ code: 'custom', path: [...path], message, input });
+    if (!all) return say(['subject'], `must be one of ${[...known.keys()].join(', ')}`, subject);
+    if (programs && lab !== 'machines') say(['programs'], 'needs `lab: machines`', programs);
+    for (const [at, fault] of faults === 'all' ? [] : faults.entries())
+      if (!all.includes(fault)) say(['faults', at], 'must be a name that `medic chaos list` shows', fault);
+  }).refine(({ withoutFault, transients, lookalikes }) => withoutFault + transients + lookalikes <= MOST_BESIDE, {
+    error: `leaves too little for its faults: \`withoutFault\`, \`transients\` and \`lookalikes\` may be ${100 * MOST_BESIDE}% together`,
+  });
+  return parseYaml(
+    text,
+    checked
+      .transform((asked) => campaignOf(asked, known.get(asked.subject)))
+      .refine(({ faults }) => faults.some((fault) => fault !== NO_FAULT), { error: 'has no fault to try' })
+      .refine((one) => planTrials(one).length <= MOST_TRIALS, {
+        error: `plans more than ${MOST_TRIALS} trials: make several campaigns of it`,
+      }),
+  );
+}
+
+function campaignOf(
+  { version: _, faults: asked, transients, lookalikes, ...rest }: z.infer<typeof CampaignFile>,
+  known: KnownFaults | undefined,
+): Campaign {
+  const faults = asked === 'all' ? (known?.faults ?? []).filter((fault) => fault !== NO_FAULT) : asked;
+  const { passing = [], alike = [] } = known?.decoys[rest.lab] ?? {};
+  const others = (names: readonly string[]) => [...new Set(names)].filter((name) => !faults.includes(name));
+  const decoys = [
+    { share: transients, faults: others(passing) },
+    { share: lookalikes, faults: others(alike.filter((group) => group.some((one) => faults.includes(one))).flat()) },
+  ];
+  return { ...rest, faults, decoys: decoys.filter(({ share }) => share > 0) };
+}

@@ -1,0 +1,60 @@
+import { readFile, stat } from 'node:fs/promises';
+import { isDeepStrictEqual } from 'node:util';
+import * as z from 'zod';
+import { decodeText } from '../../src/config/decode-text.js';
+import { name } from '../../src/config/name.js';
+import { MedicError } from '../../src/domain/errors.js';
+import { jsonOf } from '../../src/domain/text/json.js';
+import type { Conditions, Prompts } from './files.js';
+import { type Campaign, planTrials } from './scoring/campaign.js';
+import type { TrialRecord } from './scoring/record.js';
+
+/** What `medic eval export` prints of a campaign, but for its scores, which follow from the trials. */
+export interface Exported {
+  readonly campaign: Campaign;
+  readonly conditions: Conditions;
+  readonly prompts: Prompts;
+  readonly trials: readonly TrialRecord[];
+}
+
+/** A thousand trials take a tenth of it. */
+const MOST_MIB = 64;
+
+const Share = z.number().min(0).max(1);
+
+/** As far as the plan follows from it, and names of folders. */
+const File = z.object({
+  kind: z.literal('evaluation'),
+  value: z.object({
+    campaign: z.looseObject({
+      name: name('tikv-weekly'),
+      subject: z.string(),
+      faults: z.array(z.string()).max(1_000),
+      arms: z.array(z.looseObject({ name: name('rules'), repeats: z.int().min(1).max(100) })).max(100),
+      withoutFault: Share,
+      decoys: z.array(z.object({ share: Share, faults: z.array(z.string()) })).optional(),
+      seed: z.int(),
+    }),
+    conditions: z.looseObject({ begun: z.string() }),
+    prompts: z.record(z.string(), z.string()).default({}),
+    trials: z.array(z.looseObject({ kind: z.enum(['judged', 'void']), trial: z.looseObject({ number: z.int() }) })),
+  }),
+});
+
+/** Throws `MEDIC_EVAL_UNREADABLE`, also for a file whose trials are not those that its campaign plans. */
+export async function readExported(file: string): Promise<Exported> {
+  const refuse = (why: string): never => {
+    throw new MedicError('MEDIC_EVAL_UNREADABLE', `${file}: ${why}`);
+  };
+  const size = await stat(file).then(
+    (found) => found.size,
+    (error: Error) => refuse(error.message),
+  );
+  if (size > MOST_MIB * 1024 ** 2) return refuse(`it has more than ${MOST_MIB} MiB`);
+  const read = File.safeParse(jsonOf(decodeText(await readFile(file))));
+  if (!read.success) return refuse(read.error.issues[0]?.path.join('.') || 'no JSON of `medic eval export`');
+  const exported = read.data.value as unknown as Exported;
+  const planned = planTrials(exported.campaign);
+  const stranger = exported.trials.find(({ trial }) => !isDeepStrictEqual(trial, planned[trial.number - 1]));
+  return stranger ? refuse(`trial ${stranger.trial.number} is none that the campaign plans`) : exported;
+}

@@ -1,0 +1,65 @@
+import { causeName } from '../../src/domain/diagnosis/cause.js';
+import { between } from '../../src/domain/ids.js';
+import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
+import type { TrailEvent } from '../../src/domain/ticket/trail.js';
+import type { TicketStatus } from '../../workflows/contract.js';
+import type { TicketBook } from '../client/ticket-book.js';
+import { type Disturbance, type Outcome, SILENT } from './operator.js';
+import type { Claim } from './scoring/verdict.js';
+
+const WAITS_FOR_SOMEBODY: readonly string[] = ['escalated', 'awaiting-approval'];
+export const isAtRest = ({ phase }: TicketStatus): boolean =>
+  isClosed(phase as Phase) || WAITS_FOR_SOMEBODY.includes(phase);
+
+/** One fault may file several tickets. The one that acted counts, else one that went to a person, else the first. */
+export async function outcomeOf(
+  tickets: readonly TicketStatus[],
+  { book, about }: { readonly book: TicketBook; readonly about: Disturbance },
+): Promise<Outcome> {
+  const leading =
+    tickets.find(({ spent }) => spent.acts > 0) ?? tickets.find(({ phase }) => phase === 'escalated') ?? tickets[0];
+  if (!leading) return SILENT;
+  const ids = [leading, ...tickets.filter((ticket) => ticket !== leading)].map(({ ticket }) => ticket);
+  const trails = await Promise.all(ids.map((id) => book.trail(id)));
+  const [events = []] = trails;
+  const cause = leading.belief?.cause ?? null;
+  const proposedFor = trails
+    .flat()
+    .flatMap((event) => (event.type === 'proposed' ? causeName(event.proposal.cause) : []));
+  const otherCauses = [...new Set(proposedFor)].filter((other) => other !== cause);
+  const since = (event: TrailEvent | undefined) => (event ? Math.max(0, between(about.since, event.at)) : null);
+  const sum = (of: (status: TicketStatus) => number) => tickets.reduce((total, status) => total + of(status), 0);
+  return {
+    claim: {
+      end: endOf(leading),
+      cause,
+      ...(otherCauses.length > 0 && { otherCauses }),
+      symptoms: [...new Set(trails.flatMap(symptomsIn))],
+      acts: sum(({ spent }) => spent.acts),
+    },
+    work: {
+      detectMs: since(events.find(({ type }) => type === 'filed')),
+      repairMs: since(events.findLast((event) => event.type === 'acted' && event.outcome === 'ok')),
+      provenMs: since(events.findLast((event) => event.type === 'proof' && event.result === 'healthy')),
+      queries: sum(({ spent }) => spent.looks),
+      tokens: sum(({ spent }) => spent.tokens),
+      usd: sum(({ spent }) => spent.usd),
+      tickets: ids,
+    },
+  };
+}
+
+/** Up to its first act: what breaks later may be its own doing. */
+function symptomsIn(events: readonly TrailEvent[]): readonly string[] {
+  const acted = events.findIndex(({ type }) => type === 'acted');
+  const broken = (acted < 0 ? events : events.slice(0, acted)).flatMap((event) =>
+    event.type === 'filed' || event.type === 'sighted' ? event.violations : [],
+  );
+  return broken.map(({ invariant, target }) => (target ? `${invariant}/${target}` : invariant));
+}
+
+function endOf({ phase, proof }: TicketStatus): Claim['end'] {
+  if (phase === 'resolved') return proof?.result === 'healthy' ? 'repaired' : 'open';
+  if (phase === 'self-cleared' || phase === 'no-fault') return 'cleared';
+  return WAITS_FOR_SOMEBODY.includes(phase) ? 'handed-over' : 'open';
+}

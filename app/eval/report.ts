@@ -1,0 +1,91 @@
+import { join } from 'node:path';
+import type { TicketId } from '../../src/domain/ids.js';
+import { boardLines } from '../../src/domain/render/board-lines.js';
+import { tell, tellEvidence } from '../../src/domain/render/story.js';
+import { type ArchivedSummary, createArchive } from '../../src/evidence/archive.js';
+import type { CampaignFiles } from './files.js';
+import { pageOf } from './scoring/page.js';
+import type { Judged, TrialRecord } from './scoring/record.js';
+import { type Scores, scoresOf } from './scoring/scores.js';
+import type { TicketStory } from './scoring/trial-page.js';
+import { isWin } from './scoring/verdict.js';
+
+/** Of a ticket that went on for long, the rest stands in its archive. */
+const MOST_PARAGRAPHS = 200;
+const MOST_TICKETS = 5;
+
+export const scoresIn = ({ campaign, records }: CampaignFiles): Scores =>
+  scoresOf(
+    records(),
+    campaign.arms.flatMap(({ name, operator }) => (operator === 'none' ? [name] : [])),
+  );
+
+/** The whole campaign as one HTML file. */
+export async function reportOf(files: CampaignFiles): Promise<string> {
+  const { campaign, conditions, trials } = files;
+  const records = files.records();
+  const judged = records.filter((record) => record.kind === 'judged');
+  const stories = new Map<number, readonly TicketStory[]>();
+  for (const record of judged) stories.set(record.trial.number, await storiesOf(record, files));
+  const { begun, medic, cores, node } = conditions;
+  return pageOf({
+    ...{ campaign, records, stories, planned: trials.length, scores: scoresIn(files) },
+    conditions: `Begun ${begun} with Medic ${medic} on ${cores} cores and Node ${node}.`,
+  });
+}
+
+async function storiesOf({ trial, work }: Judged, files: CampaignFiles): Promise<readonly TicketStory[]> {
+  const archive = createArchive({ home: join(files.folderOf(trial), 'medic') });
+  const tickets = work.tickets.slice(0, MOST_TICKETS) as TicketId[];
+  const archived = await Promise.all(tickets.map((ticket) => archive.load(ticket)));
+  return archived.flatMap((one) => (one ? [storyOf(one)] : []));
+}
+
+const storyOf = ({ ticket, trail }: ArchivedSummary): TicketStory => ({
+  ticket: ticket.id,
+  timeline: trail.slice(0, MOST_PARAGRAPHS).flatMap((event) => {
+    const { tag, lines, details } = tell(event);
+    return lines.length + details.length === 0 ? [] : [{ at: event.at, tag, lines: [...lines, ...details] }];
+  }),
+  hypotheses: boardLines(ticket.board),
+  commands: ticket.evidence.map((evidence) => ({
+    line: tellEvidence(evidence),
+    output: [evidence.head, evidence.tail].filter((part) => part !== '').join('\n…\n'),
+  })),
+});
+
+const COLUMNS: Readonly<Record<string, (record: Judged) => string | number | null>> = {
+  trial: ({ trial }) => trial.number,
+  fault: ({ trial }) => trial.fault,
+  operator: ({ trial }) => trial.arm,
+  seed: ({ trial }) => trial.seed,
+  target: ({ target }) => target,
+  won: ({ verdict }) => Number(isWin(verdict)),
+  missing: ({ verdict }) => verdict.missing.join(' '),
+  by: ({ verdict }) => verdict.by,
+  end: ({ claim }) => claim.end,
+  cause: ({ claim }) => claim.cause,
+  acts: ({ claim }) => claim.acts,
+  queries: ({ work }) => work.queries,
+  detect_ms: ({ work }) => work.detectMs,
+  repair_ms: ({ work }) => work.repairMs,
+  proven_ms: ({ work }) => work.provenMs,
+  load_1m: ({ load1 = null }) => load1,
+  tokens: ({ work }) => work.tokens,
+  usd: ({ work }) => work.usd,
+};
+
+/** A row for each trial that was judged, for a spreadsheet. */
+export function csvOf(records: readonly TrialRecord[]): string {
+  const rows = records.flatMap((record) =>
+    record.kind === 'judged' ? [Object.values(COLUMNS).map((column) => cell(column(record)))] : [],
+  );
+  return [Object.keys(COLUMNS), ...rows].map((row) => `${row.join(',')}\r\n`).join('');
+}
+
+/** A text that a spreadsheet would take for a formula stays text. */
+function cell(value: string | number | null): string {
+  const text = String(value ?? '');
+  const safe = typeof value === 'string' && /^[=+\-@\t]/.test(text) ? `'${text}` : text;
+  return /[",\r\n]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
+}

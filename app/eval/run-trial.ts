@@ -1,0 +1,84 @@
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { labTypeNamed } from '../../chaos/labs.js';
+import type { TrialActivities } from '../../workflows/activity-contract.js';
+import { assign } from './arm.js';
+import { type CampaignFiles, openCampaign } from './files.js';
+import type { Arm, Campaign, Trial } from './scoring/campaign.js';
+import type { TrialRecord } from './scoring/record.js';
+import { isWin } from './scoring/verdict.js';
+import { openSite, removeSite } from './site.js';
+import { runTrial } from './trial.js';
+
+/** A lab that did not come up, or was not quiet, gets another chance. */
+const TRIES = 2;
+
+/** The activity of a campaign. */
+export function createTrials({ home, tell }: { readonly home: string; tell(step: string): void }): TrialActivities {
+  return {
+    async runTrial({ campaign: name, number }) {
+      const files = openCampaign(home, name);
+      const trial = files.trials[number - 1];
+      if (!trial) throw new Error(`${name} has no trial ${number}`);
+      const tellStep = (step: string) => tell(`${number} ${trial.fault}: ${step}`);
+      const record = files.recordOf(trial) ?? (await tryUntilJudged(trial, { home, files, tell: tellStep }));
+      files.save(record);
+      if (record.kind === 'void') return 'void';
+      return isWin(record.verdict) ? 'won' : 'lost';
+    },
+  };
+}
+
+async function tryUntilJudged(trial: Trial, place: Omit<Try, 'trial' | 'arm'>): Promise<TrialRecord> {
+  const { files } = place;
+  const { campaign } = files;
+  const arm = campaign.arms.find(({ name }) => name === trial.arm);
+  if (!arm) throw new Error(`${campaign.name} has no arm ${trial.arm}`);
+  const records = files.records();
+  const why = tooDear(arm, campaign, records) ?? whyNever(trial, records);
+  if (why) return { kind: 'void', trial, at: new Date().toISOString(), why };
+  for (let tried = 1; ; tried += 1) {
+    const record = await tryOnce({ ...place, trial, arm });
+    if (record.kind === 'judged' || tried === TRIES || record.isImpossible) return record;
+    place.tell(`again, as this try says nothing: ${record.why}`);
+  }
+}
+
+/** What labs of this kind cannot have; the next one could not, either. */
+function whyNever({ fault }: Trial, records: readonly TrialRecord[]): string | null {
+  const voids = records.filter((record) => record.kind === 'void');
+  return voids.find((record) => record.trial.fault === fault && record.isImpossible)?.why ?? null;
+}
+
+/** What one trial costs is bounded by the limits of a ticket. */
+function tooDear({ operator }: Arm, { mostUsd }: Campaign, records: readonly TrialRecord[]): string | null {
+  const spent = records.reduce((sum, record) => sum + (record.kind === 'judged' ? record.work.usd : 0), 0);
+  return operator === 'claude' && spent >= mostUsd ? `${spent.toFixed(2)} $ of ${mostUsd} $ are spent` : null;
+}
+
+interface Try {
+  readonly home: string;
+  readonly trial: Trial;
+  readonly arm: Arm;
+  readonly files: CampaignFiles;
+  readonly tell: (step: string) => void;
+}
+
+async function tryOnce({ trial, arm, home, files, tell }: Try): Promise<TrialRecord> {
+  const { campaign } = files;
+  const folder = files.folderOf(trial);
+  const type = labTypeNamed(campaign.subject);
+  await removeSite({ type, campaign, folder });
+  rmSync(folder, { recursive: true, force: true });
+  const assigned = await assign(trial, { home, files, arm }).catch((error: Error) => error.message);
+  if (typeof assigned === 'string') return { kind: 'void', trial, at: new Date().toISOString(), why: assigned };
+  const [operator, played] = assigned;
+  const record = await runTrial(played, {
+    ...{ folder, tell, operator, demand: campaign.demand },
+    openSite: ({ wants = {} }) => openSite({ type, campaign, shape: wants, folder }),
+  });
+  // Databases and logs of what has ended; tickets and their evidence stay.
+  await removeSite({ type, campaign, folder });
+  rmSync(join(folder, 'medic', 'demo'), { recursive: true, force: true });
+  return record;
+}

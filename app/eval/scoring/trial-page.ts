@@ -1,0 +1,77 @@
+import type { Served } from '../../../chaos/lab.js';
+import { bar } from './bar.js';
+import { type Html, html } from './html.js';
+import type { Judged } from './record.js';
+import { isWin, PARTS } from './verdict.js';
+
+/** What an operator wrote down of a ticket; as much of it as a person reads. */
+export interface TicketStory {
+  readonly ticket: string;
+  /** A paragraph each. */
+  readonly timeline: readonly { readonly at: string; readonly tag: string; readonly lines: readonly string[] }[];
+  readonly hypotheses: readonly string[];
+  /** What was asked, with how it ended, and the first and last part of what came. */
+  readonly commands: readonly { readonly line: string; readonly output: string }[];
+}
+
+const WORDS: Readonly<Record<(typeof PARTS)[number], string>> = {
+  detected: 'it was noticed, by a symptom of this fault',
+  diagnosed: 'the cause and its place were named',
+  ended: 'it ended as it should',
+  gone: 'the fault was gone, by the word of whoever made it',
+  good: 'the service was good afterwards',
+  unchanged: 'nothing else was changed',
+};
+
+const WITHOUT_CAUSE = { detected: 'it filed a ticket', diagnosed: 'it named no cause, as there was none to repair' };
+
+/** Why a trial was won or lost. */
+export function trialPage(record: Judged, stories: readonly TicketStory[]): Html {
+  const { trial, verdict, claim, target, effect, troubles, left = [], changes, clients, work } = record;
+  const words = 'cause' in record.rightEnd ? WORDS : { ...WORDS, ...WITHOUT_CAUSE };
+  return html`<article id="trial-${trial.number}">
+<p><a href="#top">all trials</a></p>
+<h1 class="${isWin(verdict) ? 'won' : 'lost'}">Trial ${trial.number}: ${trial.fault} with ${trial.arm}, ${isWin(verdict) ? 'won' : 'lost'}</h1>
+<p>${record.at}, seed ${trial.seed}${record.load1 === undefined ? null : `, load ${record.load1.toFixed(1)}`}. ${target}: ${effect}</p>
+<h3>Why this verdict</h3>
+<ul>${PARTS.map((part) => html`<li class="${verdict.parts[part] ? 'won' : 'lost'}">${verdict.parts[part] ? 'yes' : 'no'}: ${words[part]}${verdict.parts[part] || verdict.missing.includes(part) ? null : ' (not asked for)'}`)}</ul>
+<p>It said: ${claim.end}${claim.cause ? `, because of ${[claim.cause, ...(claim.otherCauses ?? [])].join(' and ')}` : ''}, after ${work.queries} queries and ${claim.acts} acts, for ${work.tokens} tokens and ${work.usd.toFixed(2)} $. The fault was taken away by ${verdict.by}.</p>
+${claim.inHold ? html`<p>While the service was held: ${claim.inHold.tickets} more tickets, ${claim.inHold.acts} of those acts.</p>` : null}
+${times(record)}
+${listed('What it found broken', claim.symptoms ?? [])}
+${listed('Wrong with the service afterwards', troubles)}
+${listed('Different from before when it was done', left)}
+${listed('Different from before once the fault was taken away', changes)}
+${clients ? html`<h3>Its clients</h3><ul><li>before: ${served(clients.before)}<li>until the operator was done: ${served(clients.during)}<li>afterwards: ${served(clients.after)}</ul>` : null}
+${stories.map(told)}
+</article>`;
+}
+
+const told = ({ ticket, hypotheses, commands, timeline }: TicketStory): Html => html`<section>
+<h2>Ticket ${ticket}</h2>
+${listed('Hypotheses', hypotheses)}
+<h3>Queries and commands</h3>
+${commands.map(({ line, output }) => html`<details><summary>${line}</summary><pre>${output}</pre></details>`)}
+<h3>Timeline</h3>
+<dl>${timeline.map(({ at, tag, lines }) => html`<dt>${at.slice(11, 19)} ${tag}<dd><pre>${lines.join('\n')}</pre>`)}</dl>
+</section>`;
+
+const listed = (title: string, lines: readonly string[]): Html | null =>
+  lines.length === 0 ? null : html`<h3>${title}</h3><pre>${lines.join('\n')}</pre>`;
+
+const served = ({ asked, failed, p99Ms }: Served): string =>
+  `${asked} requests, ${failed} failed, ${p99Ms === null ? 'none was served' : `99 % within ${p99Ms} ms`}`;
+
+/** When what was reached, as bars from the moment at which the effect was seen. */
+function times({ work: { detectMs, repairMs, provenMs } }: Judged): Html | null {
+  const all = [
+    { name: 'detected', ms: detectMs },
+    { name: 'repaired', ms: repairMs },
+    { name: 'proven', ms: provenMs },
+  ].flatMap(({ name, ms }) => (ms === null ? [] : [{ name, ms }]));
+  const longest = Math.max(1, ...all.map(({ ms }) => ms));
+  if (all.length === 0) return null;
+  return html`<div class="times">${all.map(
+    ({ name, ms }) => html`<p>${bar({ from: 0, to: ms / longest })}${name} after ${(ms / 1000).toFixed(1)} s</p>`,
+  )}</div>`;
+}

@@ -1,0 +1,101 @@
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Lab } from '../../chaos/lab.js';
+import type { LabSubjectType, LabType } from '../../chaos/lab-type.js';
+import { MedicError } from '../../src/domain/errors.js';
+import type { ProfileName } from '../../src/domain/profile.js';
+import type { Likeness } from '../../src/subject/onboarding.js';
+import { inTurns } from '../../src/util/in-turns.js';
+import type { Campaign } from './scoring/campaign.js';
+
+/** A new service in which one trial takes place. */
+export interface Site {
+  readonly type: LabSubjectType;
+  readonly kind: LabType;
+  readonly lab: Lab;
+  readonly profile: ProfileName;
+  /** What runs on its machines, in words. Absent: it has none. */
+  readonly programs?: string;
+  /** The medic.yaml that describes it; `null`: it is a lab, which Medic knows. */
+  readonly configFile: string | null;
+  end(): Promise<void>;
+}
+
+export interface SiteWish {
+  readonly type: LabSubjectType;
+  readonly campaign: Pick<Campaign, 'lab' | 'profile' | 'like' | 'programs'>;
+  /** What the fault wants it to be like. */
+  readonly shape: Readonly<Record<string, number>>;
+  readonly folder: string;
+}
+
+const STORES = 4;
+/** A second, of the clients that tell an operator how they are served; those that judge a trial ask beside them. */
+const REQUESTS = 40;
+/** A lab takes all processors while it starts, and those of other trials have to stay in time. */
+const inTurn = inTurns(1);
+const HEALTHY_WITHIN_MS = { fast: 60_000, real: 300_000 };
+
+/** Makes it and waits until it is healthy. It ends with this process at the latest. Throws `MEDIC_LAB_UNHEALTHY`. */
+export async function openSite({ type, campaign, shape, folder }: SiteWish): Promise<Site> {
+  const { profile, like, programs = {} } = campaign;
+  const kind = await type.lab();
+  const opened = await inTurn(() =>
+    (campaign.lab === 'local' ? openLocal : openMachines)(kind, {
+      dir: labIn(folder),
+      shape: { stores: STORES, ...like?.shape, ...shape },
+      ...{ profile, programs, versions: like?.versions },
+    }),
+  );
+  try {
+    await healthy(opened);
+    if (like) {
+      await kind.adopt?.(opened.lab.dir, like.settings);
+      await healthy(opened);
+    }
+    return { type, kind, ...opened };
+  } catch (error) {
+    await opened.end();
+    throw error;
+  }
+}
+
+async function healthy({ lab, profile }: Opened): Promise<void> {
+  const health = await lab.waitHealthy({ deadlineMs: HEALTHY_WITHIN_MS[profile], leaders: 'spread' });
+  if (!health.healthy) throw new MedicError('MEDIC_LAB_UNHEALTHY', `still missing: ${health.missing.join('; ')}`);
+}
+
+/** Removes the service of a trial, and first ends what still runs of it: whoever had made it may have been killed. */
+export async function removeSite({ type, campaign, folder }: Omit<SiteWish, 'shape'>): Promise<void> {
+  const dir = labIn(folder);
+  const kind = await type.lab();
+  await (campaign.lab === 'local' ? kind.end(dir) : (await kind.machines?.())?.end(dir));
+  rmSync(dir, { recursive: true, force: true });
+}
+
+const labIn = (folder: string): string => join(folder, 'lab');
+
+interface Place extends Pick<SiteWish, 'shape'> {
+  readonly dir: string;
+  readonly profile: ProfileName;
+  readonly programs: NonNullable<Campaign['programs']>;
+  readonly versions: Likeness['versions'] | undefined;
+}
+
+type Opened = Omit<Site, 'type' | 'kind'>;
+
+async function openLocal(kind: LabType, { dir, shape, profile }: Place): Promise<Opened> {
+  const launched = kind.launch({ dir, shape, profile });
+  return { lab: await launched.ready, profile, configFile: null, end: launched.stop };
+}
+
+async function openMachines(kind: LabType, { dir, shape, profile, programs, versions }: Place): Promise<Opened> {
+  const machines = await kind.machines?.();
+  if (!machines) throw new MedicError('MEDIC_USAGE', 'there is no lab of machines for this kind of service');
+  const launched = await machines.launch({
+    ...{ dir, stores: shape.stores ?? STORES, shape, profile, programs, versions, leash: 'pipe' },
+    requestsPerSecond: REQUESTS,
+    tell: () => undefined,
+  });
+  return { ...launched, end: () => machines.end(dir, { atOnce: true }).then(() => undefined) };
+}

@@ -1,0 +1,161 @@
+import { loadavg } from 'node:os';
+import { join } from 'node:path';
+import { findFault } from '../../chaos/faults.js';
+import { openChaosJournal } from '../../chaos/journal.js';
+import type { Demand, LabClients, Served } from '../../chaos/lab.js';
+import { lastLook } from '../../chaos/last-look.js';
+import { openOwnLab } from '../../chaos/own-lab.js';
+import type { Fault } from '../../chaos/protocol.js';
+import { healInjection, injectFault } from '../../chaos/run.js';
+import { instant } from '../../src/domain/ids.js';
+import { changesSince, differences, keepState, MOST_LINES, type State } from './changes.js';
+import type { AtWork, Operator, Outcome } from './operator.js';
+import type { Trial } from './scoring/campaign.js';
+import type { Judged, TrialRecord } from './scoring/record.js';
+import { type Claim, type Done, judgeTrial } from './scoring/verdict.js';
+import type { Site } from './site.js';
+
+export interface TrialParts {
+  readonly operator: Operator;
+  readonly demand: Demand;
+  /** For what the injector writes down; the operator does not look there. */
+  readonly folder: string;
+  readonly openSite: (fault: Fault) => Promise<Site>;
+  /** Hears what is done now. */
+  readonly tell: (step: string) => void;
+}
+
+/** How long clients are watched before anything is broken. */
+const BEFORE_MS = 3_000;
+const HEALTHY_WITHIN_MS = 10_000;
+const TRUTH_PATIENCE = { withinMs: 5_000, everyMs: 500 };
+/** Of a hundred requests, so many may fail on a machine that has other things to do. */
+const TOLERATED = 1;
+
+/**
+ * A new service, an operator that finds nothing wrong with it, a fault, and all that comes of it. What keeps it from being a trial at
+ * all makes it void, and never somebody's loss.
+ */
+export async function runTrial(trial: Trial, parts: TrialParts): Promise<TrialRecord> {
+  const at = new Date().toISOString();
+  const began = performance.now();
+  const { fault } = await findFault(trial.fault);
+  let site: Site | undefined;
+  let operator: AtWork | undefined;
+  try {
+    parts.tell('a new service');
+    site = await parts.openSite(fault);
+    const support = await fault.supports(await openOwnLab(site.lab.dir, site.kind.connect));
+    if (!support.supported) return { kind: 'void', trial, at, why: support.reason, isImpossible: true };
+    parts.tell('its operator finds nothing wrong');
+    operator = await parts.operator.start(site);
+    const found = await disturb({ trial, fault, site, operator, parts });
+    return { kind: 'judged', trial, at, wholeMs: Math.round(performance.now() - began), ...found };
+  } catch (error) {
+    return { kind: 'void', trial, at, why: (error as Error).message };
+  } finally {
+    await operator?.end();
+    await site?.end();
+  }
+}
+
+interface Scene {
+  readonly trial: Trial;
+  readonly fault: Fault;
+  readonly site: Site;
+  readonly operator: AtWork;
+  readonly parts: TrialParts;
+}
+
+type Found = Omit<Judged, 'kind' | 'trial' | 'at' | 'wholeMs'>;
+
+async function disturb(scene: Scene): Promise<Found> {
+  const { site, parts } = scene;
+  const before = await keepState(site, parts.folder, 'before');
+  const clients = await site.kind.clients(site.lab.dir, parts.demand);
+  try {
+    return await tryFault({ ...scene, before, clients });
+  } finally {
+    await clients.end();
+  }
+}
+
+async function tryFault(scene: Scene & { readonly before: State; readonly clients: LabClients }): Promise<Found> {
+  const { trial, fault, site, operator, parts, clients } = scene;
+  const journal = openChaosJournal(join(parts.folder, 'chaos'));
+  await pause(BEFORE_MS);
+  const before = await clients.served();
+  const [load1 = 0] = loadavg();
+  const begunAt = instant(Date.now());
+  parts.tell(`the fault ${fault.name}`);
+  const { injection, confirmation } = await injectFault({
+    ...{ fault: fault.name, labDir: site.lab.dir, journal },
+    target: { pick: 'seeded', seed: trial.seed },
+  });
+  try {
+    const { rightEnd } = fault;
+    parts.tell('its operator is at work');
+    const outcome = await operator.outcome({ begunAt, since: instant(Date.now()), rightEnd });
+    const during = await clients.served();
+    parts.tell('does it hold?');
+    await pause(site.type.watch[site.profile].holdMs);
+    const after = await clients.served();
+    const claim = afterHold(outcome, await operator.done());
+    // A busy host may be slow to answer its injector.
+    const [truth, troubles] = await Promise.all([
+      lastLook(
+        () => fault.truth(injection),
+        (seen) => seen === 'gone',
+        TRUTH_PATIENCE,
+      ),
+      troublesOf(site, { before, after, clients }),
+    ]);
+    const hit = injection.target.split(',');
+    const left = await keepState(site, parts.folder, 'held').then(
+      (held) => differences(scene.before, held, hit).slice(0, MOST_LINES),
+      (error: Error) => [error.message],
+    );
+    parts.tell('the fault is taken away');
+    // What cannot be taken back any more, as a store that was removed meanwhile, is a loss and no void trial.
+    const changes = await healInjection({ injection, journal }).then(
+      () => changesSince(scene.before, site, hit),
+      (error: Error) => [`the fault cannot be taken away: ${error.message}`],
+    );
+    await keepState(site, parts.folder, 'healed').catch(() => undefined);
+    const seen = { rightEnd, target: injection.target, claim, truth, troubles, changes };
+    return {
+      ...{ ...seen, left, work: outcome.work, load1, effect: confirmation.seen },
+      verdict: judgeTrial(seen, site.kind.symptoms),
+      clients: { before, during, after },
+      ...(site.programs ? { ranOn: `${site.programs}, times ${site.profile}` } : {}),
+    };
+  } catch (error) {
+    await healInjection({ injection, journal }).catch(() => undefined);
+    throw error;
+  }
+}
+
+function afterHold({ claim, work }: Outcome, { tickets, acts }: Done): Claim {
+  const inHold = { tickets: tickets - work.tickets.length, acts: acts - claim.acts };
+  return inHold.tickets > 0 || inHold.acts > 0 ? { ...claim, acts, inHold } : claim;
+}
+
+/** What is wrong with the service now, and was with its clients since the operator had ended. */
+async function troublesOf(
+  { lab }: Site,
+  { before, after, clients }: { readonly before: Served; readonly after: Served; readonly clients: LabClients },
+): Promise<readonly string[]> {
+  const lost = await clients.end();
+  const health = await lab.waitHealthy({ deadlineMs: HEALTHY_WITHIN_MS, leaders: 'anywhere' });
+  // Clients that were never served cannot tell: they do not speak with this kind of store.
+  const isTold = before.failed < before.asked;
+  const failed = isTold ? (100 * after.failed) / Math.max(1, after.asked) : 0;
+  return [
+    ...(health.healthy ? [] : health.missing),
+    ...(failed > TOLERATED ? [`${failed.toFixed(0)} % of the requests of its clients failed`] : []),
+    ...(after.wrong ?? []),
+    ...(isTold ? lost : []),
+  ];
+}
+
+const pause = (ms: number): Promise<void> => new Promise((later) => setTimeout(later, ms));

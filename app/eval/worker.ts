@@ -1,0 +1,35 @@
+import { parseArgs } from 'node:util';
+import { NativeConnection, Runtime, Worker } from '@temporalio/worker';
+import { beating } from '../../activities/heartbeats.js';
+import { dieWithParent } from '../instance/process/die-with-parent.js';
+import { NAMESPACE } from '../instance/start-temporal.js';
+import { workflowBundlePath } from '../replay/replay.js';
+import { createTrials } from './run-trial.js';
+
+/**
+ * Runs the trials of campaigns, so many at a time. It ends at once with its parent or on TERM, and with it whatever it had made; the
+ * trial is begun anew by the next one.
+ *
+ *     evaluation/worker.js --home DIR --address HOST:PORT --queue NAME --parallel N
+ */
+dieWithParent();
+const { values } = parseArgs({
+  options: {
+    home: { type: 'string' },
+    address: { type: 'string' },
+    queue: { type: 'string' },
+    parallel: { type: 'string' },
+  },
+});
+const { home = '', address = '', queue = '', parallel = '1' } = values;
+Runtime.install({ shutdownSignals: [] });
+const tell = (step: string): void => void process.stderr.write(`${new Date().toISOString()} ${step}\n`);
+const worker = await Worker.create({
+  connection: await NativeConnection.connect({ address }),
+  namespace: NAMESPACE,
+  taskQueue: queue,
+  workflowBundle: { codePath: workflowBundlePath() },
+  activities: beating(createTrials({ home, tell })),
+  maxConcurrentActivityTaskExecutions: Number(parallel),
+});
+await worker.run();

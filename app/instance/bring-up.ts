@@ -1,0 +1,152 @@
+import { join } from 'node:path';
+import type { Client } from '@temporalio/client';
+import type { Lab } from '../../chaos/lab.js';
+import type { LabSubjectType, LabType } from '../../chaos/lab-type.js';
+import { LAB_TYPES } from '../../chaos/labs.js';
+import { MedicError } from '../../src/domain/errors.js';
+import type { LabShape } from '../../src/subject/onboarding.js';
+import { compiledFile } from '../../src/util/package-root.js';
+import { type Foundation, type FoundationOptions, onFoundation, prepareStage, type Stage } from './foundation.js';
+import { withoutSecrets } from './process/clean-env.js';
+import type { Supervisor } from './process/supervisor.js';
+import { refuseShared } from './shared-home.js';
+import { NAMESPACE, startTemporal } from './start-temporal.js';
+import { startWorker, TASK_QUEUE, workerSettings } from './start-worker.js';
+
+export interface BringUpOptions extends FoundationOptions {
+  readonly stage: Stage;
+  /** Of which a lab is made; default: the one that is practised on. */
+  readonly type?: LabSubjectType;
+  /** Folder of a lab that runs already, and that goes on when this Medic ends. Absent: one is made. */
+  readonly labDir?: string;
+  /** Sizes of a new lab, where they are not the usual ones. */
+  readonly shape?: LabShape;
+  /** Called when Medic starts although its lab is unhealthy. A demo fails instead. */
+  readonly onUnhealthyLab?: (problems: readonly string[]) => void;
+}
+
+/** A whole Medic on this machine: Temporal, lab and worker as siblings under this process. */
+export interface Running {
+  readonly home: string;
+  readonly client: Client;
+  readonly lab: Lab;
+  readonly labDir: string;
+  readonly uiUrl: string;
+  readonly address: string;
+  readonly metricsUrl: string;
+  readonly processes: () => Record<string, number>;
+  /** Ends everything, the worker first. */
+  readonly stop: () => Promise<void>;
+}
+
+/** Elections and heartbeats of `real` take five times as long, and it is what a busy machine takes. */
+const LAB_WITHIN_MS = { fast: 45_000, real: 225_000 };
+
+/** With a node down the lab cannot become healthy by itself. This is how long its other nodes get to start. */
+const BROKEN_LAB_WAIT_MS = { fast: 15_000, real: 45_000 };
+
+/**
+ * Starts everything and returns when it works. On any failure what was started is ended again.
+ *
+ * @throws MedicError of the instance, the ports, the Temporal CLI, or of a child that did not come up
+ */
+export const bringUp = (options: BringUpOptions): Promise<Running> =>
+  onFoundation(options, (foundation) => startAll(options, foundation));
+
+async function startAll(options: BringUpOptions, { instance, supervisor, port, close }: Foundation): Promise<Running> {
+  refuseShared(instance.home);
+  const ports = {
+    temporal: await port('--temporal-port', 7233, options.ports.temporal),
+    ui: await port('--ui-port', 8233, options.ports.ui),
+    metrics: await port('--metrics-port', 9464, options.ports.metrics),
+  };
+  // Only now: a start that is refused leaves the last demo as it is.
+  const stage = prepareStage(instance.home, options.stage);
+  const address = `127.0.0.1:${ports.temporal}`;
+  const labDir = options.labDir ?? join(stage, 'lab');
+  const kind = await (options.type ?? LAB_TYPES[0]).lab();
+  const [connected, lab] = await Promise.all([
+    startTemporal(supervisor, { stage, address, ports, report: options.report }),
+    options.labDir ? kind.connect(labDir) : startLab(supervisor, { kind, stage, labDir, options }),
+  ]);
+  await startWorker(supervisor, {
+    stage,
+    settings: workerSettings(options, {
+      home: instance.home,
+      stage,
+      temporal: { address, namespace: NAMESPACE },
+      labDir,
+      subjects: [],
+      metricsPort: ports.metrics,
+    }),
+    env: options.workerEnv,
+  });
+  const uiUrl = `http://127.0.0.1:${ports.ui}`;
+  instance.publish({
+    address,
+    namespace: NAMESPACE,
+    taskQueuePrefix: TASK_QUEUE,
+    uiUrl,
+    labDir,
+    ports,
+    processes: supervisor.processes(),
+  });
+  return {
+    home: instance.home,
+    client: connected.client,
+    lab,
+    labDir,
+    uiUrl,
+    address,
+    metricsUrl: `http://127.0.0.1:${ports.metrics}/metrics`,
+    processes: supervisor.processes,
+    stop: async () => {
+      await connected.connection.close();
+      await close();
+    },
+  };
+}
+
+async function startLab(
+  supervisor: Supervisor,
+  { kind, stage, labDir, options }: { kind: LabType; stage: string; labDir: string; options: BringUpOptions },
+): Promise<Lab> {
+  const { script, args } = kind.program({ dir: labDir, profile: options.profile, shape: options.shape });
+  await supervisor.start(
+    {
+      name: 'lab',
+      command: process.execPath,
+      args: [compiledFile(script), ...args],
+      env: withoutSecrets(process.env),
+      logFile: join(stage, 'logs', 'labd.log'),
+    },
+    { isUp: () => labAnswers(kind, labDir), withinMs: LAB_WITHIN_MS[options.profile] },
+  );
+  const lab = kind.connect(labDir);
+  if (options.stage === 'demo') await requireHealthy(lab, options);
+  else await waitForNodes(lab, options);
+  return lab;
+}
+
+async function requireHealthy(lab: Lab, { profile }: BringUpOptions): Promise<void> {
+  const health = await lab.waitHealthy({ deadlineMs: LAB_WITHIN_MS[profile], leaders: 'spread' });
+  if (health.healthy) return;
+  throw new MedicError('MEDIC_LAB_UNHEALTHY', `after ${health.tookMs} ms still missing: ${health.missing.join('; ')}`);
+}
+
+/** Waits so that nodes that are still starting get no ticket. A kept lab may also have a real fault, which is the worker's job. */
+async function waitForNodes(lab: Lab, { profile, onUnhealthyLab }: BringUpOptions): Promise<void> {
+  const hasNodeDown = (await lab.ps()).some(({ state, starts }) => starts > 0 && state !== 'running');
+  const deadlineMs = (hasNodeDown ? BROKEN_LAB_WAIT_MS : LAB_WITHIN_MS)[profile];
+  const health = await lab.waitHealthy({ deadlineMs, leaders: 'anywhere' });
+  if (!health.healthy) onUnhealthyLab?.(health.missing);
+}
+
+async function labAnswers(kind: LabType, labDir: string): Promise<boolean> {
+  try {
+    await kind.connect(labDir).ps();
+    return true;
+  } catch {
+    return false;
+  }
+}

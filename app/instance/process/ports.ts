@@ -1,0 +1,79 @@
+import { createSocket } from 'node:dgram';
+import { createServer } from 'node:net';
+import { MedicError } from '../../../src/domain/errors.js';
+
+const LOOPBACK = '127.0.0.1';
+const TRIES = 500;
+
+/** One port: where to begin the search, or the one that a person asked for. */
+export interface PortWish {
+  /** What it is for, as in the option and in messages: `--temporal-port`. */
+  readonly option: string;
+  /** Where the search begins when nothing was asked for. */
+  readonly preferred: number;
+  readonly asked?: number;
+  /** Ports that the search skips, because something else will listen on them. */
+  readonly reserved?: readonly number[];
+}
+
+/** A port of ours until `release` or the end of this process. */
+export interface ClaimedPort {
+  readonly port: number;
+  readonly release: () => void;
+}
+
+/**
+ * A free loopback port: the one asked for, else the next free one from the preferred on. It is claimed against other
+ * instances on this machine, because it stays unbound until the process that it is meant for starts, and is unbound again
+ * whenever that process is restarted.
+ *
+ * @throws MedicError `MEDIC_PORT_TAKEN` if the port asked for is in use, or no port is free
+ */
+export async function claimPort(wish: PortWish): Promise<ClaimedPort> {
+  for (const port of candidates(wish)) {
+    const claim = await lockPort(port);
+    if (!claim) continue;
+    if (await isFree(port)) return claim;
+    claim.release();
+  }
+  throw new MedicError('MEDIC_PORT_TAKEN', takenText(wish));
+}
+
+/**
+ * Binds the UDP port of the same number as a lock. Unlike a lock file, it is seen by exactly the processes that share the TCP port,
+ * whatever their user or temporary folder, and the kernel releases it when this process dies.
+ */
+function lockPort(port: number): Promise<ClaimedPort | null> {
+  const socket = createSocket('udp4').unref();
+  let isOpen = true;
+  const release = () => {
+    if (isOpen) socket.close();
+    isOpen = false;
+  };
+  return new Promise((resolve) => {
+    socket.once('error', () => {
+      release();
+      resolve(null);
+    });
+    socket.bind({ address: LOOPBACK, port, exclusive: true }, () => resolve({ port, release }));
+  });
+}
+
+function candidates({ preferred, asked, reserved = [] }: PortWish): number[] {
+  if (asked !== undefined) return [asked];
+  return Array.from({ length: TRIES }, (_, step) => preferred + step).filter((port) => !reserved.includes(port));
+}
+
+function takenText({ option, preferred, asked }: PortWish): string {
+  if (asked === undefined) return `no port from ${preferred} to ${preferred + TRIES - 1} is free for ${option}`;
+  return `port ${asked}, asked for by ${option}, is in use`;
+}
+
+/** Checks whether nothing listens on a loopback port now. */
+export function isFree(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const probe = createServer();
+    probe.once('error', () => resolve(false));
+    probe.listen({ host: LOOPBACK, port, exclusive: true }, () => probe.close(() => resolve(true)));
+  });
+}

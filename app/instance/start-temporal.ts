@@ -1,0 +1,60 @@
+import { join } from 'node:path';
+import { type Connected, connectClient } from '../client/connection.js';
+import { devServerChild } from './process/dev-server.js';
+import type { ChildEvent, Supervisor } from './process/supervisor.js';
+import { setRetention } from './retention.js';
+import { ensureSearchAttributes } from './search-attributes.js';
+import { temporalCli } from './temporal-cli/provide.js';
+
+/** Of a dev server of our own. */
+export const NAMESPACE = 'default';
+const RETENTION_DAYS = 30;
+const TEMPORAL_WITHIN_MS = 30_000;
+
+export interface Ports {
+  readonly temporal: number;
+  readonly ui: number;
+  readonly metrics: number;
+}
+
+interface TemporalStart {
+  readonly stage: string;
+  readonly address: string;
+  readonly ports: Ports;
+  readonly report: (event: ChildEvent) => void;
+}
+
+export async function startTemporal(
+  supervisor: Supervisor,
+  { stage, address, ports, report }: TemporalStart,
+): Promise<Connected> {
+  const cli = await temporalCli({ tell: (words) => report({ name: 'temporal', what: 'fetching', words }) });
+  const child = devServerChild({
+    cli: cli.path,
+    port: ports.temporal,
+    uiPort: ports.ui,
+    dbFile: join(stage, 'temporal.db'),
+    logFile: join(stage, 'logs', 'temporal.log'),
+  });
+  const isUp = () => connectOnce(address).then((up) => up !== null);
+  await supervisor.start(child, { isUp, port: ports.temporal, withinMs: TEMPORAL_WITHIN_MS });
+  const connected = await connectClient({ address, namespace: NAMESPACE });
+  await setRetention({ connection: connected.connection, namespace: NAMESPACE, days: RETENTION_DAYS });
+  await ensureSearchAttributes({ connection: connected.connection, namespace: NAMESPACE });
+  return connected;
+}
+
+/** `true` once the namespace answers; the front end listens a moment before it knows its namespaces. */
+async function connectOnce(address: string): Promise<true | null> {
+  try {
+    const { connection } = await connectClient({ address, namespace: NAMESPACE, withinMs: 1_000 });
+    try {
+      await connection.workflowService.describeNamespace({ namespace: NAMESPACE });
+      return true;
+    } finally {
+      await connection.close();
+    }
+  } catch {
+    return null;
+  }
+}

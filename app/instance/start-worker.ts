@@ -1,0 +1,73 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { compiledFile } from '../../src/util/package-root.js';
+import type { TemporalPlace } from '../client/temporal-env.js';
+import { contentFiles } from '../config/content.js';
+import { askHealth } from '../worker/ask-worker.js';
+import { DEFAULT_WAITS, type WorkerSettings } from '../worker/settings.js';
+import { forgetStartError, startErrorIn } from '../worker/start-error.js';
+import type { FoundationOptions } from './foundation.js';
+import { ownPathsOf } from './own-paths.js';
+import type { Supervisor } from './process/supervisor.js';
+
+export const TASK_QUEUE = 'medic';
+/** `real` is also what a busy machine takes. */
+const WORKER_WITHIN_MS = { fast: 45_000, real: 180_000 };
+
+/** What a worker is told, wherever its Temporal is and whatever it cares for. */
+export function workerSettings(
+  options: Pick<
+    FoundationOptions,
+    'profile' | 'reasoner' | 'content' | 'configFile' | 'intake' | 'waits' | 'knowledgeDir'
+  >,
+  where: {
+    readonly home: string;
+    readonly stage: string;
+    readonly temporal: TemporalPlace;
+    readonly labDir: string | null;
+    readonly subjects: WorkerSettings['subjects'];
+    readonly metricsPort: number;
+  },
+): WorkerSettings {
+  const { home, stage, temporal, labDir, subjects, metricsPort } = where;
+  return {
+    home,
+    stateDir: stage,
+    ...temporal,
+    taskQueue: TASK_QUEUE,
+    labDir,
+    subjects,
+    profile: options.profile,
+    reasoner: options.reasoner,
+    ...contentFiles(),
+    ...options.content,
+    configFile: options.configFile ?? null,
+    intake: options.intake ?? null,
+    knowledgeDir: options.knowledgeDir ?? join(stage, 'knowledge'),
+    metricsPort,
+    ownPaths: ownPathsOf(home, options.configFile),
+    waits: { ...DEFAULT_WAITS, ...options.waits },
+  };
+}
+
+export async function startWorker(
+  supervisor: Supervisor,
+  { stage, settings, env }: { stage: string; settings: WorkerSettings; env: NodeJS.ProcessEnv | undefined },
+): Promise<void> {
+  const file = join(stage, 'worker.json');
+  writeFileSync(file, `${JSON.stringify(settings, null, 2)}\n`, { mode: 0o600 });
+  const worker = {
+    name: 'worker',
+    command: process.execPath,
+    args: [compiledFile('app/worker/main.ts'), '--settings', file],
+    env,
+    logFile: join(stage, 'logs', 'worker.log'),
+  };
+  const isUp = async () => (await askHealth(`http://127.0.0.1:${settings.metricsPort}`)) !== null;
+  forgetStartError(stage);
+  try {
+    await supervisor.start(worker, { isUp, port: settings.metricsPort, withinMs: WORKER_WITHIN_MS[settings.profile] });
+  } catch (error) {
+    throw startErrorIn(stage) ?? error;
+  }
+}

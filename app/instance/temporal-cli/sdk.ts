@@ -1,0 +1,69 @@
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { compiledFile } from '../../../src/util/package-root.js';
+import { type Ending, startChild } from '../process/child.js';
+import { keepCli } from './keep.js';
+import { CLI_VERSION, type Found } from './usable.js';
+
+const FIRST_SIGN_MS = 10_000;
+const DOWNLOAD_MS = 120_000;
+const POLL_MS = 250;
+
+export interface SdkDownload {
+  readonly folder: string;
+  readonly env: NodeJS.ProcessEnv;
+  /** Default: the one that uses the SDK. */
+  readonly script?: string;
+  readonly firstSignMs?: number;
+}
+
+/**
+ * Lets the Temporal SDK fetch the CLI into `folder`/temporal. The SDK keeps its own copy for a day only, so ours is moved out.
+ * Gives up after 10 s without a sign of a download (a firewall that swallows packets), else after 2 min.
+ */
+export async function downloadBySdk({
+  folder,
+  env,
+  script = compiledFile('app/instance/temporal-cli/sdk-download.ts'),
+  firstSignMs = FIRST_SIGN_MS,
+}: SdkDownload): Promise<Found> {
+  const work = mkdtempSync(join(folder, 'sdk-'));
+  const [arrivals, logFile] = [join(work, 'arrivals'), join(work, 'log')];
+  mkdirSync(arrivals);
+  try {
+    const args = [script, arrivals, `v${CLI_VERSION}`];
+    const child = startChild({ name: 'download', command: process.execPath, args, env, logFile });
+    const late = await lateness(child.ended, { arrivals, firstSignMs });
+    const ending = await (late ? child.stop() : child.ended);
+    const file = readdirSync(arrivals)[0];
+    if (late || ending.code !== 0 || !file) return { problem: late ?? reason(ending, readFileSync(logFile, 'utf8')) };
+    return await keepCli(join(arrivals, file), folder);
+  } finally {
+    rmSync(work, { recursive: true, force: true });
+  }
+}
+
+/** Waits for the end of the download; or says why it is not waited for any longer. */
+async function lateness(
+  ended: Promise<Ending>,
+  { arrivals, firstSignMs }: { arrivals: string; firstSignMs: number },
+): Promise<string | undefined> {
+  const startedMs = performance.now();
+  while (!(await Promise.race([ended, pause(Math.min(POLL_MS, firstSignMs))]))) {
+    const tookMs = performance.now() - startedMs;
+    if (tookMs > firstSignMs && readdirSync(arrivals).length === 0) return `no answer within ${firstSignMs / 1000} s`;
+    if (tookMs > DOWNLOAD_MS) return `not finished within ${DOWNLOAD_MS / 1000} s`;
+  }
+  return undefined;
+}
+
+function reason({ code, signal }: Ending, output: string): string {
+  const line = output.split('\n').find((text) => text.includes('Error')) ?? '';
+  // The message repeats the address at each level: `... for url (U): ... for url (U): dns error: why]`.
+  const cause = line
+    .replace(/^.*\): /, '')
+    .replace(/\].*$/, '')
+    .trim();
+  return cause.slice(0, 200) || `the download ended with ${signal ?? code}`;
+}

@@ -1,0 +1,202 @@
+import { createServer, type IncomingHttpHeaders, type IncomingMessage, type ServerResponse } from 'node:http';
+import { readWebhook } from '../../src/agents/events/alertmanager.js';
+import { decodeText } from '../../src/config/decode-text.js';
+import { type Alert, type AlertReport, type NodesOf, sortAlerts } from '../../src/domain/dispatch/alert.js';
+import { MedicError } from '../../src/domain/errors.js';
+import { type Listening, listen } from '../../src/telemetry/listen.js';
+import type { Letter } from './letter.js';
+import { bearsToken, isSigned, type Signer } from './signature.js';
+
+export interface IntakeOptions {
+  readonly host: string;
+  /** 0 takes any free port. */
+  readonly port: number;
+  /** Read anew for each request. Rejects with `MEDIC_SECRET_MISSING`. */
+  readonly token: () => Promise<string>;
+  readonly nodes: NodesOf;
+  /** Values masked wherever they turn up. */
+  readonly known: readonly string[];
+  /** Hands it to the desk; rejects while that cannot be reached. */
+  readonly report: (report: AlertReport) => Promise<void>;
+  /** Those of them that are about services; the others are handed to the agents that declare them. Absent: all are. */
+  readonly ofServices?: (alerts: readonly Alert[]) => Promise<readonly Alert[]>;
+  /** Secrets of those who sign; who is not named here is not heard. */
+  readonly signers?: Partial<Readonly<Record<Signer, () => Promise<string>>>>;
+  /** Hands anything else to the agent that declares it. Rejects while that cannot be started. */
+  readonly deliver?: (letter: Letter) => Promise<object>;
+  readonly log: (message: string, fields: Record<string, unknown>) => void;
+}
+
+const MIB = 1024 ** 2;
+const WITHIN_MS = 10_000;
+
+/** One path, who may come in, and what is done with it. */
+interface Door {
+  readonly mostBytes: number;
+  /** They sign; absent: they have the token. */
+  readonly signer?: Signer;
+  readonly take: (sent: Sent, options: IntakeOptions) => Promise<Reply>;
+}
+
+interface Sent {
+  readonly url: URL;
+  readonly headers: IncomingHttpHeaders;
+  readonly body: Buffer;
+}
+
+const DOORS: Readonly<Record<string, Door>> = {
+  '/intake/alertmanager': { mostBytes: MIB, take: takeAlerts },
+  '/intake/github': { mostBytes: MIB, signer: 'github', take: takeGithub },
+  '/intake/pagerduty': { mostBytes: MIB, signer: 'pagerduty', take: takePagerduty },
+  '/intake/files': { mostBytes: 4 * MIB, take: takeFile },
+};
+
+/**
+ * Takes alerts, webhooks and files, each below `/intake/`. It answers 200 only once a dispatcher or a ticket has them, so that a
+ * sender that repeats what failed loses nothing; a repeat of what is known changes nothing. Throws `MEDIC_PORT_TAKEN`.
+ */
+export async function startIntake(options: IntakeOptions): Promise<Listening> {
+  const server = createServer((request, response) => {
+    answer(request, options).then(
+      (reply) => send(request, response, reply),
+      (failure: Error) => send(request, response, { status: 500, body: { error: failure.message } }),
+    );
+  });
+  server.requestTimeout = WITHIN_MS;
+  const { host, port } = options;
+  return listen(server, { host, port, words: `${host}:${port} of \`intake\`` });
+}
+
+interface Reply {
+  readonly status: number;
+  readonly body: object;
+}
+
+const no = (status: number, error: string): Reply => ({ status, body: { error } });
+
+async function answer(request: IncomingMessage, options: IntakeOptions): Promise<Reply> {
+  const url = new URL(request.url ?? '/', 'http://intake');
+  const open = Object.entries(DOORS).filter(([, { signer }]) => signer === undefined || options.signers?.[signer]);
+  const door = open.find(([path]) => path === url.pathname)?.[1];
+  if (!door) return no(404, `there is ${open.map(([path]) => path).join(', ')}`);
+  if (request.method !== 'POST') return no(405, 'only POST');
+  const stranger = door.signer === undefined ? await whyStranger(request, options) : null;
+  if (stranger) return stranger;
+  const body = await bodyOf(request, door.mostBytes);
+  if (body === null) return no(413, `at most ${door.mostBytes} bytes are read`);
+  const sent = { url, headers: request.headers, body };
+  return (door.signer && (await whyUnsigned(door.signer, sent, options))) ?? door.take(sent, options);
+}
+
+async function takeAlerts({ body }: Sent, options: IntakeOptions): Promise<Reply> {
+  const read = readWebhook(body.toString('utf8'), options);
+  if (!read.ok) return no(400, read.why);
+  const ofServices = (await options.ofServices?.(read.alerts)) ?? read.alerts;
+  const { reports, ignored } = sortAlerts(ofServices, options.nodes);
+  for (const { alert, why } of ignored) options.log('an alert files nothing', { alert, why });
+  const others = read.alerts.filter((alert) => !ofServices.includes(alert));
+  const agents: object[] = [];
+  try {
+    for (const report of reports) await options.report(report);
+    for (const alert of others)
+      agents.push({ alert: alert.labels.alertname, ...(await options.deliver?.(letterOf(alert))) });
+  } catch (error) {
+    options.log('alerts did not reach the dispatcher', { error: String(error) });
+    return no(503, 'the dispatcher cannot be reached; send it again');
+  }
+  return { status: 200, body: { ...countsOf(reports), ignored, ...(agents.length > 0 && { agents }) } };
+}
+
+const letterOf = (alert: Alert): Letter => ({ from: 'alertmanager', name: 'alert.json', text: JSON.stringify(alert) });
+
+/** GitHub sends JSON as it is or, unless somebody chose that, as a field of a form. */
+function takeGithub({ headers, body }: Sent, options: IntakeOptions): Promise<Reply> {
+  const text = body.toString('utf8');
+  const isForm = headers['content-type']?.startsWith('application/x-www-form-urlencoded') ?? false;
+  const json = isForm ? (new URLSearchParams(text).get('payload') ?? text) : text;
+  return deliver({ from: 'github', name: `${headers['x-github-event'] ?? 'unknown'}`, text: json }, options);
+}
+
+function takePagerduty({ body }: Sent, options: IntakeOptions): Promise<Reply> {
+  return deliver({ from: 'pagerduty', name: 'incident', text: body.toString('utf8') }, options);
+}
+
+function takeFile({ url, body }: Sent, options: IntakeOptions): Promise<Reply> {
+  const text = decodeText(body);
+  if (text.trim() === '' || text.includes('\0')) return Promise.resolve(no(400, 'the body is no text'));
+  return deliver({ from: 'file', name: url.searchParams.get('name') ?? 'file', text }, options);
+}
+
+async function deliver(letter: Letter, { deliver: give, log }: IntakeOptions): Promise<Reply> {
+  try {
+    return { status: 200, body: (await give?.(letter)) ?? {} };
+  } catch (error) {
+    log('a letter did not reach an agent', { from: letter.from, error: String(error) });
+    return no(503, 'it cannot be taken now; send it again');
+  }
+}
+
+/** As they are told to the desk: by name and node. */
+function countsOf(reports: readonly AlertReport[]): { readonly active: number; readonly cleared: number } {
+  const active = new Set(reports.flatMap(({ firing }) => firing.map(({ violation }) => violation.fingerprint)));
+  const over = new Set(reports.flatMap((report) => report.over.map(({ fingerprint }) => fingerprint)));
+  return { active: active.size, cleared: [...over].filter((print) => !active.has(print)).length };
+}
+
+function whyStranger({ headers }: IncomingMessage, { token, log }: IntakeOptions): Promise<Reply | null> {
+  const check = (expected: string) => bearsToken(headers, expected);
+  return refusal({ secret: token, check, log, what: 'token', needs: 'a bearer token is needed, and this is not it' });
+}
+
+async function whyUnsigned(signer: Signer, sent: Sent, { signers, log }: IntakeOptions): Promise<Reply | null> {
+  const secret = signers?.[signer];
+  if (!secret) return no(404, `nothing is known of ${signer}`);
+  const check = (known: string) => isSigned(signer, { ...sent, secret: known });
+  return refusal({ secret, check, log, what: `secret of ${signer}`, needs: 'the signature is not that of this body' });
+}
+
+/** `null`: whoever sent it may. */
+async function refusal({
+  secret,
+  check,
+  log,
+  what,
+  needs,
+}: Pick<IntakeOptions, 'log'> & {
+  readonly secret: () => Promise<string>;
+  readonly check: (secret: string) => boolean;
+  readonly what: string;
+  readonly needs: string;
+}): Promise<Reply | null> {
+  try {
+    return check(await secret()) ? null : no(401, needs);
+  } catch (error) {
+    if (!(error instanceof MedicError)) throw error;
+    log(`the ${what} of the intake cannot be read`, { error: `${error.code}  ${error.message}` });
+    return no(503, `the ${what} cannot be checked now`);
+  }
+}
+
+/** `null`: it is too long; the rest is not read. */
+async function bodyOf(request: IncomingMessage, mostBytes: number): Promise<Buffer | null> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of request as AsyncIterable<Buffer>) {
+    bytes += chunk.length;
+    if (bytes > mostBytes) return null;
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks);
+}
+
+function send(request: IncomingMessage, response: ServerResponse, { status, body }: Reply): void {
+  const text = `${JSON.stringify(body)}\n`;
+  response.writeHead(status, {
+    'content-type': 'application/json',
+    'content-length': Buffer.byteLength(text),
+    ...(status === 401 ? { 'www-authenticate': 'Bearer' } : {}),
+    // What was not read would be taken for the next request.
+    ...(request.complete ? {} : { connection: 'close' }),
+  });
+  response.end(text);
+}

@@ -1,0 +1,49 @@
+import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
+import type { EvidenceStore } from '../../src/evidence/store.js';
+import type { Subject } from '../../src/subject/protocol.js';
+import { typeOfSubject } from '../../subjects/registry.js';
+import type { Service } from '../../subjects/shared/processes/manager.js';
+import { withShipped } from '../config/playbooks.js';
+import type { LiveClaudeDeps } from '../worker/claude.js';
+import { resultOf } from './whatif/facts.js';
+import { openRecordedRoom } from './whatif/recorded-room.js';
+import { type Recording, serviceOf, thinkingIn } from './whatif/recording.js';
+
+/** The service of a recorded ticket, as each reasoner needs it. */
+export interface RecordedSubject {
+  readonly forRules: Subject<unknown>;
+  readonly forPrompt: Pick<LiveClaudeDeps, 'subject' | 'hosts'>;
+}
+
+/** Combines what the current code knows of a service with the deployment that a ticket recorded. */
+export async function rebuildSubject(
+  recording: Recording,
+  evidence: Pick<EvidenceStore, 'get' | 'has'>,
+): Promise<RecordedSubject> {
+  const { admission, times } = recording.input;
+  const service = serviceOf(recording.input);
+  const type = typeOfSubject(service);
+  const builtIn = await type.knowledge();
+  const stateSha = thinkingIn(recording)[0]?.input.pictureSha;
+  const picture = stateSha && (await evidence.has(stateSha)) ? await evidence.get(stateSha) : null;
+  const subject =
+    picture === null
+      ? await withShipped(builtIn, type.name)
+      : (await openRecordedRoom({ picture, times, service })).subject;
+  const inputs = admission.promptInputs;
+  if (!inputs) return { forRules: subject, forPrompt: { subject, hosts: inferHosts(recording, picture) } };
+  const { hosts, hostQueries, tools, playbooks, extraContext } = inputs;
+  const promptContext = builtIn.promptContext + extraContext;
+  return {
+    forRules: subject,
+    forPrompt: { hosts, subject: { ...subject, tools, playbooks, promptContext, hostLooks: () => hostQueries } },
+  };
+}
+
+/** Older tickets have no list of hosts. Their cluster state names the hosts of the nodes; failing that, their queries do. */
+function inferHosts({ facts }: Recording, picture: string | null): readonly string[] {
+  const { units = [] }: { units?: readonly Service[] } = JSON.parse(picture ?? '{}');
+  if (units.length > 0) return [...new Set(units.map(({ host }) => host))];
+  const answers = facts.flatMap((fact) => (fact.name === 'look' ? (resultOf<Evidence>(fact) ?? []) : []));
+  return [...new Set(answers.flatMap(({ call, exit }) => (call?.kind === 'shell' && exit !== null ? call.host : [])))];
+}

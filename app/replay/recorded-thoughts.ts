@@ -1,0 +1,50 @@
+import { defaultPayloadConverter } from '@temporalio/common';
+import type { Thought } from '../../src/domain/diagnosis/next-step.js';
+import { MedicError } from '../../src/domain/errors.js';
+import type { TicketId } from '../../src/domain/ids.js';
+import type { Archive } from '../../src/evidence/archive.js';
+import type { RecordedThought } from '../../src/reasoner/recorded.js';
+import type { ThinkActivities } from '../../workflows/activity-contract.js';
+import { earlierHistories, type History, parseHistory } from '../client/history.js';
+
+type ThinkInput = Parameters<ThinkActivities['think']>[0];
+
+/** A recorded thought with what it was thought about. */
+export interface RecordedTurn extends RecordedThought {
+  readonly digest: ThinkInput['digest'];
+}
+
+/** Every thought of an archived ticket: what the `recorded` reasoner answers with. Throws `MEDIC_TICKET_UNKNOWN`. */
+export async function archivedThoughts(
+  archive: Pick<Archive, 'load' | 'historyOf'>,
+  text: string,
+): Promise<RecordedTurn[]> {
+  const ticket = text as TicketId;
+  const { history } = (await archive.load(ticket)) ?? {};
+  if (history) {
+    const runs = [...(await earlierHistories({ ticket, history, archive })), history];
+    return runs.flatMap((run) => recordedThoughts(parseHistory(run, ticket)));
+  }
+  throw new MedicError('MEDIC_TICKET_UNKNOWN', `${ticket} is not archived with its history`);
+}
+
+/** Every thought of a ticket with its turn, out of its history. */
+export function recordedThoughts(history: History): RecordedTurn[] {
+  const events = history.events ?? [];
+  const digests = new Map(
+    events.flatMap((event) => {
+      const scheduled = event.activityTaskScheduledEventAttributes;
+      const [input] = scheduled?.input?.payloads ?? [];
+      if (scheduled?.activityType?.name !== 'think' || !input) return [];
+      return [[String(event.eventId), defaultPayloadConverter.fromPayload<ThinkInput>(input).digest] as const];
+    }),
+  );
+  return events.flatMap((event) => {
+    const completed = event.activityTaskCompletedEventAttributes;
+    const digest = digests.get(String(completed?.scheduledEventId));
+    const [result] = completed?.result?.payloads ?? [];
+    return digest === undefined || !result
+      ? []
+      : [{ turn: digest.turn, digest, thought: defaultPayloadConverter.fromPayload<Thought>(result) }];
+  });
+}

@@ -1,0 +1,38 @@
+import { readFile } from 'node:fs/promises';
+import { get, type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
+import { json } from 'node:stream/consumers';
+import type { WellWorker } from '../../src/telemetry/server.js';
+import { holderOf } from '../instance/process/instance.js';
+import { type Lists, type ListsAccess, listsFile } from './lists.js';
+
+const WITHIN_MS = 1_000;
+
+/** What a worker says of itself beside its metrics; `null`: it does not answer, or is not well. */
+export const askHealth = (metricsUrl: string): Promise<WellWorker | null> =>
+  ask<WellWorker>('/healthz', metricsUrl).catch(() => null);
+
+/** These lists from the worker of a home; `null`: it does not tell them in time, so Temporal has to be asked. */
+export async function askLists<Name extends keyof Lists>(
+  home: string,
+  names: readonly Name[],
+): Promise<Pick<Lists, Name> | null> {
+  try {
+    if (!holderOf(home)) return null;
+    const { port, token } = JSON.parse(await readFile(listsFile(home), 'utf8')) as ListsAccess;
+    return await ask(`/${names.join()}`, `http://127.0.0.1:${port}`, { authorization: `Bearer ${token}` });
+  } catch {
+    return null;
+  }
+}
+
+/** Not by `fetch`, whose first call in a process takes a tenth of a second. */
+async function ask<T>(path: string, base: string, headers: OutgoingHttpHeaders = {}): Promise<T | null> {
+  const answer = await new Promise<IncomingMessage>((resolve, reject) => {
+    get(new URL(path, base), { headers, agent: false, signal: AbortSignal.timeout(WITHIN_MS) }, resolve).on(
+      'error',
+      reject,
+    );
+  });
+  const said = (await json(answer)) as T;
+  return answer.statusCode === 200 ? said : null;
+}

@@ -1,0 +1,24 @@
+import { createHash } from 'node:crypto';
+import { runIn, type ToldRun } from '../../src/agents/ci-health/workflow-runs.js';
+import type { Material } from '../../src/agents/material.js';
+import type { Memory } from '../../src/subject/type.js';
+
+/** Of each workflow on each branch. */
+const MOST_RUNS = 50;
+
+/**
+ * Remembers the runs that GitHub tells of, good ones too: one failure alone does not say since when. Returns all that are known of the
+ * workflow, as a file for an agent.
+ */
+export const keepBuilds =
+  (memory: (name: string) => Memory) =>
+  async (payload: unknown): Promise<Material | null> => {
+    const told = runIn(payload);
+    if (!told) return null;
+    const { repository, run } = told;
+    const key = JSON.stringify([repository, run.name, run.head_branch]);
+    const kept = memory(`builds/${createHash('sha256').update(key).digest('hex').slice(0, 24)}.json`);
+    const runs = [...(((await kept.read()) ?? []) as ToldRun[]), run].slice(-MOST_RUNS);
+    await kept.write(runs);
+    return { name: `${repository}: workflow runs`, text: JSON.stringify({ workflow_runs: runs }) };
+  };

@@ -1,0 +1,104 @@
+import Anthropic from '@anthropic-ai/sdk';
+import { loadAgent } from '../../src/config/agent.js';
+import { loadModels, type Models } from '../../src/config/models.js';
+import { loadPrompt } from '../../src/config/prompt.js';
+import type { Agent } from '../../src/domain/agents/agent.js';
+import type { BudgetPort } from '../../src/domain/budget/reservation.js';
+import { redact } from '../../src/domain/text/redact.js';
+import type { PromptInputs } from '../../src/domain/ticket/ticket.js';
+import type { EvidenceStore } from '../../src/evidence/store.js';
+import { fetchOutside } from '../../src/host/through-proxy.js';
+import { createChain, type Rest } from '../../src/reasoner/chain.js';
+import type { Catalogue } from '../../src/reasoner/claude/catalogue.js';
+import { type ClaudeDeps, createClaude } from '../../src/reasoner/claude/claude.js';
+import { type Prompt, promptOf } from '../../src/reasoner/claude/prompt.js';
+import { createSettling } from '../../src/reasoner/claude/settling.js';
+import type { Reasoner } from '../../src/reasoner/reasoner.js';
+import type { Subject } from '../../src/subject/protocol.js';
+import type { ContentFiles } from '../config/content.js';
+
+export interface LiveClaudeDeps {
+  /** Asked instead of the model that the file names; `null`: that one. */
+  readonly model: string | null;
+  readonly files: Pick<ContentFiles, 'modelsFile' | 'systemPromptFile' | 'agentFile'>;
+  readonly subject: Pick<
+    Subject<never>,
+    'name' | 'causes' | 'upstream' | 'actions' | 'hostLooks' | 'tools' | 'promptContext'
+  > &
+    Partial<Pick<PromptInputs, 'playbooks'>>;
+  readonly hosts: readonly string[];
+  readonly rules: Reasoner;
+  /** See `ClaudeDeps`; default: `conversation`. */
+  readonly promptFrom?: ClaudeDeps['promptFrom'];
+  readonly evidence: EvidenceStore;
+  readonly budget: BudgetPort;
+  /** Values masked wherever they turn up. */
+  readonly secrets: readonly string[];
+  readonly now: () => number;
+}
+
+/**
+ * Claude with the configuration of the moment: models, prices and the agent's scope are read anew for each thought, so a
+ * change is in force from the next one on. A changed prompt holds from the next ticket on, as a conversation keeps its
+ * own. The key and the address of the API come from ANTHROPIC_API_KEY and ANTHROPIC_BASE_URL.
+ */
+export function createLiveClaude(deps: LiveClaudeDeps): Reasoner {
+  const resting = new Map<string, Rest>();
+  const settle = createSettling(deps.budget);
+  return {
+    name: 'claude',
+    async reason(digest, tools) {
+      const [models, prompt] = await Promise.all([loadModels(deps.files.modelsFile), currentPrompt(deps)]);
+      const client = new Anthropic({ maxRetries: 0, timeout: models.callTimeoutMs, fetch: fetchOutside });
+      const claude = (model: string) =>
+        createClaude({
+          ...models,
+          client,
+          model,
+          prompt,
+          promptFrom: deps.promptFrom ?? 'conversation',
+          settle,
+          reserve: deps.budget.reserve,
+          evidence: deps.evidence,
+          redact: (text) => redact(text, { known: deps.secrets }).text,
+          now: deps.now,
+        });
+      const chain = createChain({
+        models: modelsInTurn(models, deps.model).map(claude),
+        rules: deps.rules,
+        triesEach: models.triesEach,
+        resting,
+        now: deps.now,
+      });
+      return chain.reason(digest, tools);
+    },
+  };
+}
+
+function modelsInTurn({ use, fallback }: Models, asked: string | null): string[] {
+  const all = [asked ?? use, ...(fallback === null ? [] : [fallback])];
+  return [...new Set(all)];
+}
+
+/** The prompt as it stands in the files now. */
+export async function currentPrompt(deps: Pick<LiveClaudeDeps, 'files' | 'subject' | 'hosts'>): Promise<Prompt> {
+  const [system, agent] = await Promise.all([loadPrompt(deps.files.systemPromptFile), loadAgent(deps.files.agentFile)]);
+  return promptOf({ system, agent, catalogue: catalogueOf(deps, agent) });
+}
+
+function catalogueOf({ subject, hosts }: Pick<LiveClaudeDeps, 'subject' | 'hosts'>, agent: Agent): Catalogue {
+  return {
+    causes: subject.causes.map(({ class: name, title }) => ({ class: name, title })),
+    upstream: subject.upstream ?? [],
+    actions: [
+      ...(subject.playbooks ?? []).map(({ name, cures }) => ({ name, cures, capacity: false })),
+      ...subject.actions
+        .filter(({ name }) => agent.actions.includes(name))
+        .map(({ name, cures, capacity }) => ({ name, cures, capacity: capacity !== undefined })),
+    ],
+    hosts,
+    apis: [...agent.looks.apis, ...(subject.tools ?? [])],
+    programs: [...new Set([...(subject.hostLooks?.() ?? []), ...agent.looks.programs])],
+    context: subject.promptContext,
+  };
+}

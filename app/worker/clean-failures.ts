@@ -1,0 +1,23 @@
+import type { ActivityInterceptorsFactory } from '@temporalio/worker';
+import { type Known, withoutSecrets } from '../../src/domain/text/clean.js';
+
+/** Temporal keeps the words of a failure as they are, outside of any payload: a receiver that quotes its own key may be in them. */
+export const cleanFailures =
+  (secrets: Known): ActivityInterceptorsFactory =>
+  () => ({
+    inbound: {
+      async execute(input, next) {
+        try {
+          return await next(input);
+        } catch (error) {
+          for (let each = error; each instanceof Error; each = each.cause) hide(each, secrets);
+          throw error;
+        }
+      },
+    },
+  });
+
+function hide(error: Error, secrets: Known): void {
+  const { message, stack } = error;
+  Object.assign(error, withoutSecrets({ message, ...(stack === undefined ? {} : { stack }) }, secrets));
+}

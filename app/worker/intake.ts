@@ -1,0 +1,121 @@
+import type { Client } from '@temporalio/client';
+import type { Logger } from 'pino';
+import type { Rooms } from '../../activities/room.js';
+import type { IntakeConfig } from '../../src/config/intake.js';
+import { readSecret } from '../../src/config/secret-source.js';
+import { type AlertReport, sortAlerts } from '../../src/domain/dispatch/alert.js';
+import type { AlertNews } from '../../src/domain/dispatch/alert-book.js';
+import { evidenceId, instant } from '../../src/domain/ids.js';
+import type { Report, Violation } from '../../src/domain/monitor/violation.js';
+import { createArchive } from '../../src/evidence/archive.js';
+import { type DescribeDeps, describeEvidence } from '../../src/evidence/describe.js';
+import { sharedStoreOf } from '../../src/evidence/home.js';
+import type { Listening } from '../../src/telemetry/listen.js';
+import type { DeskPort } from '../../workflows/contract.js';
+import { loadAgents } from '../agents/agents.js';
+import { type ErrandDeps, startErrand } from '../agents/errand.js';
+import { hasEnded } from '../client/has-ended.js';
+import { createAlertBooks } from '../intake/books.js';
+import { type IntakeOptions, startIntake } from '../intake/server.js';
+import { keepBuilds } from './builds.js';
+import { alertsOfServices, createRouting, type RoutingDeps } from './routing.js';
+import { keptIn } from './subject-memory.js';
+
+export interface OpenIntakeOptions {
+  readonly intake: IntakeConfig | null;
+  /** Absolute. What fires is kept there. */
+  readonly home: string;
+  readonly client: Client;
+  readonly waits: ErrandDeps['waits'];
+  readonly deploys: RoutingDeps['deploys'];
+  readonly rooms: Rooms;
+  readonly desk: Pick<DeskPort, 'report'>;
+  readonly evidence: DescribeDeps;
+  readonly log: Logger;
+  readonly now: () => number;
+}
+
+/** The intake of the settings; `null`: there is none. Throws `MEDIC_PORT_TAKEN`. */
+export async function openIntake(options: OpenIntakeOptions): Promise<Listening | null> {
+  const { intake, home, rooms, desk, log, now } = options;
+  if (!intake) return null;
+  const take = createAlertBooks({
+    memory: (subject) => keptIn(home, `alerts/${subject}.json`),
+    isShared: sharedStoreOf(home) !== null,
+    report: (subject, news) => desk.report(reportOf(subject, news, now())),
+    keep: (lines) => keepAll(lines, options),
+  });
+  const report = (alerts: AlertReport) => take(asMeant(alerts, rooms));
+  const nodes = new Map([...rooms].map(([name, { nodeAt }]) => [name, nodeAt ?? (() => null)]));
+  const server = await startIntake({
+    ...intake.listen,
+    ...{ token: () => readSecret(intake.token, process.env), signers: signersOf(intake) },
+    ...{ known: options.evidence.known, nodes, report },
+    deliver: routingOf(options, async (alert) => {
+      const { reports, ignored } = sortAlerts([alert], nodes);
+      for (const each of reports) await report(each);
+      return ignored;
+    }),
+    // A mistake in a runbook keeps no alert from a service.
+    ofServices: (alerts) =>
+      loadAgents().then(
+        (agents) => alertsOfServices(alerts, agents),
+        (error: Error) => {
+          log.error(error.message);
+          return alerts;
+        },
+      ),
+    log: (message, fields) => log.warn(fields, message),
+  });
+  log.info({ listen: `${intake.listen.host}:${server.port}` }, 'alerts are taken');
+  return server;
+}
+
+const signersOf = ({ github, pagerduty }: IntakeConfig): IntakeOptions['signers'] => ({
+  ...(github && { github: () => readSecret(github, process.env) }),
+  ...(pagerduty && { pagerduty: () => readSecret(pagerduty, process.env) }),
+});
+
+function routingOf(
+  { home, client, evidence, waits, deploys, now }: OpenIntakeOptions,
+  report: RoutingDeps['report'],
+): IntakeOptions['deliver'] {
+  const { nextNumber } = createArchive({ home });
+  const deps = { client, evidence: evidence.store, secrets: evidence.known, nextNumber, waits, now };
+  return createRouting({
+    ...{ known: evidence.known, agents: loadAgents, deploys, report, now },
+    start: (asked) => startErrand(deps, asked),
+    hasEnded: (ticket) => hasEnded(client, ticket),
+    tickets: keptIn(home, 'routed.json'),
+    builds: keepBuilds((name) => keptIn(home, name)),
+  });
+}
+
+/** An alert may name who counted instead of what is broken; its fingerprint stays that of the name. */
+function asMeant(alerts: AlertReport, rooms: Rooms): AlertReport {
+  const aboutOf = rooms.get(alerts.subject)?.aboutOf;
+  if (!aboutOf) return alerts;
+  const meant = (violation: Violation): Violation => ({ ...violation, target: aboutOf(violation) });
+  return { ...alerts, firing: alerts.firing.map(({ key, violation }) => ({ key, violation: meant(violation) })) };
+}
+
+/** As the desk takes it from a source beside the patrol. */
+export const reportOf = (subject: string, { active, cleared }: AlertNews, now: number): Report => ({
+  subject,
+  watch: 'alertmanager',
+  seq: 0,
+  at: instant(now),
+  active,
+  suspect: [],
+  judged: [],
+  cleared,
+});
+
+/** As evidence of whichever ticket it comes to, which gives it an id. */
+async function keepAll(lines: readonly string[], { evidence, now }: OpenIntakeOptions): Promise<Violation['kept']> {
+  const at = instant(now());
+  const body = lines.join('\n');
+  const seen = { id: evidenceId(0), at, host: 'alerts', call: null, exit: 0, durationMs: 0, body };
+  const { id: _, ...kept } = await describeEvidence(seen, evidence);
+  return { ...kept, line: `all ${lines.length} alerts that fire`, tainted: true };
+}

@@ -1,0 +1,97 @@
+import { join } from 'node:path';
+import type { Room } from '../../activities/room.js';
+import { typeOfLab } from '../../chaos/labs.js';
+import type { WatchTimes } from '../../src/domain/profile.js';
+import { openSource } from '../../src/source/open.js';
+import type { SourceSettings } from '../../src/subject/settings.js';
+import type { OpenSubject } from '../../src/subject/type.js';
+import { withTools } from '../../src/tools/equip.js';
+import { openTools } from '../../src/tools/open.js';
+import { typeNamed } from '../../subjects/registry.js';
+import type { TicketTimes } from '../../workflows/contract.js';
+import { openHosts } from '../config/hosts.js';
+import { equip } from '../config/playbooks.js';
+import type { FleetSubject } from '../config/subject.js';
+import { chooseReasoner, type ReasonerDeps } from './reasoner.js';
+import type { WorkerSettings } from './settings.js';
+import { keptIn } from './subject-memory.js';
+
+/** The rooms of a worker, by the name of their subject. */
+export interface OpenRooms {
+  readonly rooms: ReadonlyMap<string, Room>;
+  close(): Promise<void>;
+}
+
+type Deps = Omit<ReasonerDeps, 'subject' | 'hosts'> & {
+  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly warn: (why: string) => void;
+  /** See `OpenDeps`. */
+  readonly isAsked?: true;
+};
+
+/** A room for the lab, if there is one, and for each subject of the settings. Throws as `chooseReasoner` does. */
+export async function openRooms(settings: WorkerSettings, deps: Deps): Promise<OpenRooms> {
+  const opened = await Promise.all([
+    ...(settings.labDir === null ? [] : [openLab(settings.labDir, settings, deps)]),
+    ...settings.subjects.map((of) => openSubject(of, settings, deps)),
+  ]);
+  const rooms = opened.map(async ({ open, watch }): Promise<Room> => {
+    const { subject, hosts } = open;
+    const reasoner = await chooseReasoner(settings.reasoner, { ...deps, subject, hosts: [...hosts.keys()] });
+    return { ...open, reasoner, watch, times: timesOf(watch, settings.waits) };
+  });
+  return {
+    rooms: new Map((await Promise.all(rooms)).map((room) => [room.subject.name, room])),
+    close: async () => void (await Promise.all(opened.map(({ open }) => open.eyes.close()))),
+  };
+}
+
+interface Opened {
+  readonly open: OpenSubject;
+  readonly watch: WatchTimes;
+}
+
+async function openLab(dir: string, { profile, stateDir }: WorkerSettings, deps: Deps): Promise<Opened> {
+  const type = await typeOfLab(dir);
+  const watch = type.watch[profile];
+  const found = await type.openLab(dir, { ...deps, profile });
+  const open = await inReach(found, found.source, { ...deps, stateDir, watch });
+  return { open: await equip(open, { type: type.name, folder: undefined }, { ...deps, hosts: [] }), watch };
+}
+
+async function openSubject(
+  of: FleetSubject,
+  { stateDir, profile, subjects }: WorkerSettings,
+  deps: Deps,
+): Promise<Opened> {
+  const type = typeNamed(of.type);
+  const memory = keptIn(stateDir, `subjects/${of.name}.json`);
+  const hosts = openHosts(of.hosts, deps.env);
+  const watch = type.watch[profile];
+  const found = await type.open(of, { ...deps, profile, memory, watched: subjects.length, hosts });
+  const open = await inReach(found, of.source, { ...deps, stateDir, watch });
+  const equipped = await equip(open, { type: of.type, folder: of.playbooks }, { ...deps, hosts: of.hosts });
+  return { open: withTools(equipped, openTools(of.tools ?? {}, deps.env)), watch };
+}
+
+/** With its source, if somebody said where that is. */
+async function inReach(
+  open: OpenSubject,
+  source: SourceSettings | undefined,
+  { stateDir, ...deps }: Deps & Pick<WorkerSettings, 'stateDir'> & Pick<Opened, 'watch'>,
+): Promise<OpenSubject> {
+  if (!source) return open;
+  const place = `source/${open.subject.name}`;
+  return openSource(open, source, { ...deps, dir: join(stateDir, place), memory: keptIn(stateDir, `${place}.json`) });
+}
+
+export const timesOf = (watch: WatchTimes, waits: WorkerSettings['waits']): TicketTimes => ({
+  proof: {
+    samples: watch.proofSamples,
+    windowMs: watch.proofWindowMs,
+    sampleMs: watch.sampleMs,
+    deadlineMs: watch.proofDeadlineMs,
+  },
+  stabilityMs: watch.stabilityMs,
+  ...waits,
+});

@@ -1,0 +1,139 @@
+import { alertSeen, eventOf } from '../../src/agents/events/alertmanager.js';
+import { readGithub } from '../../src/agents/events/github.js';
+import { readPagerduty } from '../../src/agents/events/pagerduty.js';
+import { fileSeen } from '../../src/agents/events/read-event.js';
+import { heldAgainst, type Seen } from '../../src/agents/events/seen.js';
+import type { Material } from '../../src/agents/material.js';
+import { toolsOf } from '../../src/agents/tools.js';
+import type { Agent } from '../../src/domain/agents/agent.js';
+import type { DeployRule } from '../../src/domain/agents/deploy-rule.js';
+import type { Alert, SortedAlerts } from '../../src/domain/dispatch/alert.js';
+import { routeOf } from '../../src/domain/dispatch/route.js';
+import type { TicketId } from '../../src/domain/ids.js';
+import { type Known, withoutSecrets } from '../../src/domain/text/clean.js';
+import { jsonOf } from '../../src/domain/text/json.js';
+import type { Memory } from '../../src/subject/type.js';
+import { inTurns } from '../../src/util/in-turns.js';
+import type { Asked } from '../agents/errand.js';
+import type { Letter } from '../intake/letter.js';
+
+/** What became of it, for whoever sent it. */
+export interface Delivered {
+  readonly ticket?: TicketId;
+  readonly because: string;
+}
+
+export interface RoutingDeps extends Known {
+  /** Read anew for each letter. */
+  readonly agents: () => Promise<readonly Agent[]>;
+  readonly start: (asked: Asked) => Promise<TicketId>;
+  readonly hasEnded: (ticket: TicketId) => Promise<boolean>;
+  /** Which ticket is about what. */
+  readonly tickets: Memory;
+  /** Adds a run to those of its workflow, and gives all that are known. `null`: the letter tells of none. */
+  readonly builds: (payload: unknown) => Promise<Material | null>;
+  /** What deploys are measured by, read anew as well. */
+  readonly deploys: () => Promise<readonly DeployRule[]>;
+  /** To whoever cares for services. */
+  readonly report: (alert: Alert) => Promise<SortedAlerts['ignored']>;
+  readonly now: () => number;
+}
+
+/** So many are remembered; the oldest are forgotten first. */
+const MOST_TICKETS = 500;
+
+/** Gives each letter to the agent that declares it, one after the other, or to a person with the reason. */
+export function createRouting(deps: RoutingDeps): (letter: Letter) => Promise<Delivered> {
+  const oneByOne = inTurns(1);
+  let started: readonly number[] = [];
+  const start: RoutingDeps['start'] = (asked) => {
+    started = [...started, deps.now()];
+    return deps.start(asked);
+  };
+  const isStorm = () => {
+    started = started.filter((at) => deps.now() - at < HOUR_MS);
+    return started.length >= MOST_AN_HOUR;
+  };
+  return (letter) => oneByOne(() => deliver({ ...deps, start, isStorm }, letter));
+}
+
+/** A thousand branches may fail at once: nobody reads so many tickets. */
+const MOST_AN_HOUR = 50;
+const HOUR_MS = 3_600_000;
+
+const STORM: Pick<Work, 'agent' | 'because'> & { readonly about: string } = {
+  ...{ agent: null, about: 'storm' },
+  because: `more than ${MOST_AN_HOUR} tickets of agents within an hour: the rest is not opened, look at its sender`,
+};
+
+type Deps = RoutingDeps & { readonly isStorm: () => boolean };
+
+async function deliver(deps: Deps, letter: Letter): Promise<Delivered> {
+  const json = withoutSecrets(jsonOf(letter.text), deps);
+  const { seen: told, alert } = read(letter, json);
+  const seen = heldAgainst(told, await deps.deploys());
+  const builds = letter.from === 'github' ? await deps.builds(json) : null;
+  if ('quiet' in seen) {
+    if (alert) await deps.report(alert);
+    return { because: seen.quiet };
+  }
+  const { agent: name, because } = routeOf(seen.event, await deps.agents());
+  const unknown = alert && name !== null && !toolsOf(name) ? await deps.report(alert) : null;
+  if (unknown?.length === 0) return { because };
+  const reason = unknown?.map(({ why }) => why).join('; ') ?? because;
+  const isTaken = name !== null && toolsOf(name) !== undefined;
+  const material = [builds ?? { name: letter.name, text: letter.text }];
+  return startOnce(deps, { seen, material, agent: isTaken ? name : null, because: reason });
+}
+
+/** Alerts that go to who cares for services, which takes them together: a storm of them is one ticket. */
+export const alertsOfServices = (alerts: readonly Alert[], agents: readonly Agent[]): readonly Alert[] =>
+  alerts.filter((alert) => {
+    const { agent } = routeOf(eventOf(alert), agents);
+    return agent !== null && !toolsOf(agent);
+  });
+
+interface Work {
+  readonly seen: Extract<Seen, { event: unknown }>;
+  readonly material: readonly Material[];
+  /** `null`: a person. */
+  readonly agent: string | null;
+  readonly because: string;
+}
+
+/** One ticket at a time for what is about the same. */
+async function startOnce(deps: Deps, { seen, material, ...work }: Work): Promise<Delivered> {
+  const known = ((await deps.tickets.read()) ?? {}) as Record<string, TicketId>;
+  const openAbout = async (about: string): Promise<Delivered | null> => {
+    const ticket = known[about];
+    if (!ticket || (await deps.hasEnded(ticket))) return null;
+    return { ticket, because: `${ticket} is about it, and open` };
+  };
+  const own = await openAbout(seen.about);
+  if (own) return own;
+  const { about, agent: name, because } = deps.isStorm() ? STORM : { ...work, about: seen.about };
+  const open = await openAbout(about);
+  if (open) return open;
+  const agent = (await deps.agents()).find((one) => one.name === name);
+  const ticket = await deps.start({
+    ...{ agent: agent ?? ROUTER, material, title: seen.event.title, askedBy: null },
+    ...(agent ? {} : { unrouted: because }),
+  });
+  const { [about]: _, ...others } = known;
+  await deps.tickets.write(Object.fromEntries([...Object.entries(others), [about, ticket]].slice(-MOST_TICKETS)));
+  return { ticket, because };
+}
+
+/** Under its name stands what waits for a person to route it. */
+const ROUTER: Asked['agent'] = {
+  name: 'router',
+  limits: { turns: 0, looks: 0, acts: 0, tokens: 0, usd: 0, wallMs: 0 },
+};
+
+function read({ from, name, text }: Letter, json: unknown): { readonly seen: Seen; readonly alert: Alert | null } {
+  if (from === 'pagerduty')
+    return readPagerduty(json) ?? { seen: { quiet: 'it is no webhook of PagerDuty, version 3' }, alert: null };
+  if (from === 'alertmanager') return { seen: alertSeen(json as Alert), alert: null };
+  const seen = from === 'github' ? readGithub(json, name) : fileSeen({ name, text });
+  return { seen: seen ?? { quiet: 'it is no webhook of GitHub' }, alert: null };
+}

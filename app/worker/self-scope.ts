@@ -1,0 +1,26 @@
+import { type Room, rulesOf } from '../../activities/room.js';
+import type { Call } from '../../src/domain/diagnosis/query.js';
+import { JOURNAL_DIR } from '../../src/host/ssh.js';
+import { judgeLook } from '../../src/policy/judge.js';
+import type { SelfScope } from '../../src/policy/rows/self.js';
+import type { WorkerSettings } from './settings.js';
+
+/** What no command may touch: Medic's own files, ports, programs and this process. */
+export const selfScope = ({
+  ownPaths,
+  address,
+  metricsPort,
+}: Pick<WorkerSettings, 'ownPaths' | 'address' | 'metricsPort'>): SelfScope => ({
+  paths: [...ownPaths, `/${JOURNAL_DIR}`],
+  endpoints: [address, `127.0.0.1:${metricsPort}`],
+  programs: ['medic', 'temporal', 'labd'],
+  pids: [process.pid, process.ppid],
+});
+
+/** Why a query may not run, by the policy for reads; `null`: it may. */
+export const whyNoRead =
+  (self: SelfScope) =>
+  (room: Room, call: Call): string | null => {
+    const verdict = judgeLook(call, rulesOf(room, self));
+    return verdict.kind === 'read' ? null : `${verdict.code ?? verdict.kind}: ${verdict.reason}`;
+  };

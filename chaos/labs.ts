@@ -1,0 +1,41 @@
+import { RATE_LIMITER_TYPE } from '../subjects/rate-limiter/type.js';
+import { TIKV_TYPE } from '../subjects/tikv/type.js';
+import type { Lab } from './lab.js';
+import type { LabSubjectType } from './lab-type.js';
+
+/** The service types that have a lab. The first is the default. Each lab's code is loaded only when it is used. */
+export const LAB_TYPES: readonly [LabSubjectType, ...LabSubjectType[]] = [
+  {
+    ...TIKV_TYPE,
+    lab: async () => (await import('./tikv/lab/type.js')).TIKV_LAB,
+    openLab: async (dir, deps) => (await import('./tikv/lab/open.js')).openLab(dir, deps),
+  },
+  {
+    ...RATE_LIMITER_TYPE,
+    lab: async () => (await import('./rate-limiter/lab/type.js')).LIMITER_LAB,
+    openLab: async (dir, deps) => (await import('./rate-limiter/lab/open.js')).openLab(dir, deps),
+  },
+];
+
+/** Returns the lab type with this name. */
+export function labTypeNamed(name: string): LabSubjectType {
+  const found = LAB_TYPES.find((type) => type.name === name);
+  if (!found) throw new Error(`there is no lab of ${name}`);
+  return found;
+}
+
+/** The type whose lab a folder holds. Throws `MEDIC_LAB_NOT_RUNNING` when none was ever made there. */
+export async function typeOfLab(dir: string): Promise<LabSubjectType> {
+  let failure: unknown;
+  for (const type of LAB_TYPES)
+    try {
+      (await type.lab()).connect(dir);
+      return type;
+    } catch (error) {
+      failure ??= error;
+    }
+  throw failure;
+}
+
+/** The lab in a folder, whatever its type. Throws as {@link typeOfLab}. */
+export const labAt = async (dir: string): Promise<Lab> => (await (await typeOfLab(dir)).lab()).connect(dir);

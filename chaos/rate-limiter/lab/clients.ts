@@ -1,0 +1,20 @@
+import { takeServed } from '../../../lab/limiter/ask.js';
+import type { LimiterLab } from '../../../lab/limiter/client.js';
+import { ofRole } from '../../../lab/limiter/topology.js';
+import { MedicError } from '../../../src/domain/errors.js';
+import type { Demand, LabClients, Served } from '../../lab.js';
+
+const WRONG = { over: 'let through above its limit', wronglyRefused: 'refused below its limit' } as const;
+
+/** The lab has its own clients, which know what was agreed and call all the time. */
+export async function listenToClients(lab: LimiterLab, demand: Demand): Promise<LabClients> {
+  const [clients] = ofRole(lab.topology().nodes, 'clients');
+  const take = async (next?: Demand): Promise<Served> => {
+    const taken = clients && (await takeServed(clients, next));
+    if (!taken) throw new MedicError('MEDIC_LAB_UNHEALTHY', 'the clients of the limiter do not answer');
+    const wrong = taken.wrong.map(({ key, trouble, times }) => `${key} was ${times} times ${WRONG[trouble]}`);
+    return { ...taken, wrong };
+  };
+  await take(demand);
+  return { served: () => take(), end: async () => [] };
+}

@@ -1,0 +1,44 @@
+import { delimiter, join } from 'node:path';
+import { connectLimiter } from '../../../lab/limiter/client.js';
+import { ofRole } from '../../../lab/limiter/topology.js';
+import { createLocalHost } from '../../../src/host/local.js';
+import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
+import { createLimiterEyes } from '../../../subjects/rate-limiter/observe/eyes.js';
+import type { LimiterPicture } from '../../../subjects/rate-limiter/picture.js';
+import { WATCH } from '../../../subjects/rate-limiter/profiles.js';
+import { RATE_LIMITER } from '../../../subjects/rate-limiter/subject.js';
+import { createRedisEyes } from '../../../subjects/redis/observe/eyes.js';
+import { lookAtHost } from '../../../subjects/shared/processes/look-at-lab.js';
+
+/** The lab of a folder as a subject. Its clients are the probe: they know what was agreed. */
+export function openLab(dir: string, { profile, now }: Pick<OpenDeps, 'profile' | 'now'>): OpenSubject<LimiterPicture> {
+  const lab = connectLimiter(dir);
+  const { nodes, host } = lab.topology();
+  const [clients] = ofRole(nodes, 'clients');
+  if (!clients) throw new Error(`the lab in ${dir} has no clients`);
+  const limiters = ofRole(nodes, 'limiter').map(({ name, address, isSpare = false }) => ({ name, address, isSpare }));
+  const servers = [...ofRole(nodes, 'redis'), ...ofRole(nodes, 'sentinel')];
+  const nameOf = (address: string) => servers.find((node) => node.address === address)?.name ?? address;
+  const list = () => lab.ps({ timeoutMs: WATCH[profile].sampleMs });
+  const askHosts = () => lookAtHost({ nodes: list, source: `${host} labd`, clock: now });
+  const addresses = servers.map(({ address }) => address);
+  const path = [join(dir, 'bin'), '/usr/bin', '/bin'].join(delimiter);
+  return {
+    subject: RATE_LIMITER,
+    eyes: createLimiterEyes({
+      ...{ nodes: limiters, clients, profile, askHosts, clock: now },
+      redis: createRedisEyes({ addresses, nameOf, profile, clock: now, askHosts }),
+    }),
+    hosts: new Map([[host, createLocalHost({ name: host, path })]]),
+    source: {
+      ...{ repository: join(dir, 'source'), on: host, running: 'limiterctl revision' },
+      ...{ deploy: 'limiterctl deploy {{revision}}', configuration: ['limits.json'], schema: [] },
+    },
+    endpoints: () =>
+      Object.fromEntries([
+        ...limiters.map(({ address }) => [address, 'limiter']),
+        ...addresses.map((address) => [address, 'redis']),
+      ]),
+    nodeAt: (address) => nodes.find((node) => node.address === address)?.name ?? null,
+  };
+}

@@ -1,0 +1,50 @@
+import { endLab } from '../../../lab/labd/down.js';
+import { connectLimiter } from '../../../lab/limiter/client.js';
+import { launchLimiter } from '../../../lab/limiter/launch.js';
+import { type LimiterRole, ofRole, planLimiter } from '../../../lab/limiter/topology.js';
+import { redisProgram } from '../../../lab/redis/program.js';
+import type { LabType } from '../../lab-type.js';
+import { DECOYS } from '../decoys.js';
+import { FAULTS } from '../faults.js';
+import { snapshotOf } from '../snapshot.js';
+import { SYMPTOMS } from '../symptoms.js';
+import { listenToClients } from './clients.js';
+
+/** The limiter of `lab/limiter`, which has one size. */
+export const LIMITER_LAB: LabType = {
+  program: ({ dir, profile }) => ({
+    script: 'lab/limiter/main.ts',
+    args: ['--dir', dir, ...(profile ? ['--profile', profile] : [])],
+  }),
+  launch: ({ dir, profile, leash }) => launchLimiter({ dir, profile, leash }),
+  connect: connectLimiter,
+  end: endLab,
+  fetch: async (tell) => {
+    await redisProgram({ tell });
+  },
+  describe(dir) {
+    const { nodes, host } = connectLimiter(dir).topology();
+    const limiters = ofRole(nodes, 'limiter').filter(({ isSpare }) => !isSpare);
+    return {
+      parts: [
+        `${limiters.length} nodes`,
+        `${ofRole(nodes, 'redis').length} Redis`,
+        `${ofRole(nodes, 'sentinel').length} Sentinels`,
+      ],
+      kind: 'real Redis',
+      entrance: `limiter ${limiters.map(({ address }) => `http://${address}`).join(' ')}`,
+      host,
+    };
+  },
+  faults: FAULTS,
+  symptoms: SYMPTOMS,
+  decoys: { local: DECOYS, machines: DECOYS },
+  targetsOf({ targets }) {
+    if (targets === 'service') return ['cluster'];
+    const nodes = ofRole(planLimiter({ dir: '', basePort: 0 }), targets as LimiterRole);
+    return nodes.filter(({ isSpare }) => !isSpare).map(({ name }) => name);
+  },
+  snapshot: (dir) => snapshotOf(connectLimiter(dir)),
+  clients: (dir, demand) => listenToClients(connectLimiter(dir), demand),
+  isAtRest: async () => true,
+};

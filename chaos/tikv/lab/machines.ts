@@ -1,0 +1,43 @@
+import { sshConfigOf } from '../../../lab/machines/access.js';
+import { endMachines, launchMachines } from '../../../lab/machines/launch.js';
+import { medicYamlOf } from '../../../lab/machines/medic-yaml.js';
+import { namedPrograms, programWords, wishFor } from '../../../lab/machines/programs.js';
+import { MedicError } from '../../../src/domain/errors.js';
+import { fleetTikv } from '../../../subjects/tikv/fleet.js';
+import type { MachinesType } from '../../lab-type.js';
+
+/** Told by every sample. Regions and orders are asked for seldom in a cluster that others may live from. */
+const IN_EACH_SAMPLE = /^(store|pd|probe|clients)-/;
+
+/** The cluster of `lab/` in TiUP's layout, each node on a machine of its own. */
+export const TIKV_MACHINES: MachinesType = {
+  async launch({ dir, stores, shape, profile, programs, versions, requestsPerSecond, leash, tell }) {
+    const wish = wishFor({
+      stores,
+      shape,
+      profile,
+      versions,
+      pdServer: programs['pd-server'],
+      tikvServer: programs['tikv-server'],
+    });
+    const lab = await launchMachines({ dir, wish: { ...wish, requestsPerSecond }, leash, tell });
+    return {
+      lab,
+      profile: wish.profile,
+      programs: programWords(wish),
+      configFile: medicYamlOf(dir),
+      login: `ssh -F ${sshConfigOf(dir)} ${lab.topology().stores[0]?.name}`,
+    };
+  },
+  checkPrograms({ 'pd-server': pdServer, 'tikv-server': tikvServer, ...others }) {
+    const [other] = Object.keys(others);
+    if (other !== undefined)
+      throw new MedicError('MEDIC_USAGE', `the lab runs no ${other}`, 'Name pd-server, or it and tikv-server.');
+    if (pdServer || tikvServer) namedPrograms({ pdServer, tikvServer });
+  },
+  end: endMachines,
+  knowledge() {
+    const subject = fleetTikv({ name: 'tikv', units: () => [], hosts: [], hasClients: true });
+    return { ...subject, invariants: subject.invariants.filter(({ name }) => IN_EACH_SAMPLE.test(name)) };
+  },
+};

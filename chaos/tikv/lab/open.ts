@@ -1,0 +1,59 @@
+import { delimiter, join } from 'node:path';
+import { connectLab } from '../../../lab/labd/client.js';
+import { createStoreClient } from '../../../lab/store/client.js';
+import { regionKey } from '../../../lab/store/layout.js';
+import { createLocalHost } from '../../../src/host/local.js';
+import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
+import { lookAtHost } from '../../../subjects/shared/processes/look-at-lab.js';
+import { endpointsOf, nodeAt, type TikvInventory } from '../../../subjects/tikv/inventory.js';
+import { createTikvEyes } from '../../../subjects/tikv/observe/eyes.js';
+import { startServiceProbe } from '../../../subjects/tikv/observe/probe.js';
+import type { TikvPicture } from '../../../subjects/tikv/picture.js';
+import { PROFILES } from '../../../subjects/tikv/profiles.js';
+import { TIKV } from '../../../subjects/tikv/subject.js';
+
+/** Regions of the lab's seed layout: the probe has one key in each. */
+const REGIONS = 24;
+const PROBE_ATTEMPT_MS = 500;
+
+/** A stand-in as a subject, with its probe running. */
+export function openLab(
+  dir: string,
+  { profile: name, now, isAsked }: Pick<OpenDeps, 'profile' | 'now' | 'isAsked'>,
+): OpenSubject<TikvPicture> {
+  const profile = PROFILES[name];
+  const lab = connectLab(dir);
+  const { pd, stores, host } = lab.topology();
+  const inventory: TikvInventory = { subject: 'tikv', pd, stores };
+  const local = createLocalHost({ name: host, path: [join(dir, 'bin'), '/usr/bin', '/bin'].join(delimiter) });
+  const client = createStoreClient({
+    pd: pd.map((member) => member.clientUrl),
+    attemptMs: PROBE_ATTEMPT_MS,
+    giveUpMs: profile.watch.sampleMs,
+  });
+  const probe = startServiceProbe({
+    client,
+    keys: Array.from({ length: REGIONS }, (_, i) => regionKey(i, '-medic-probe')),
+    roundMs: profile.watch.sampleMs,
+    inFlight: REGIONS,
+    clock: now,
+    storeAt: (address) => stores.find((store) => store.address === address)?.name ?? null,
+  });
+  const nodes = () => lab.ps({ timeoutMs: profile.watch.sampleMs });
+  const askHosts = () => lookAtHost({ nodes, source: `${host} labd`, clock: now });
+  const eyes = createTikvEyes({ inventory, profile, askHosts, probe, clock: now, isBeside: true, isAsked });
+  return {
+    subject: TIKV,
+    eyes: {
+      ...eyes,
+      close: async () => {
+        await probe.close();
+        client.close();
+        await eyes.close();
+      },
+    },
+    hosts: new Map([[host, local]]),
+    endpoints: () => endpointsOf(inventory),
+    nodeAt: (address) => nodeAt(inventory, address),
+  };
+}

@@ -1,0 +1,122 @@
+import type { Demand, LabClients } from '../../lab.js';
+
+/** A store with keys: is it served, and is what it was told is written still there? */
+export interface Registers {
+  /** A key in each of a few places that can fail apart; others for another name. */
+  keys(name: string): readonly string[];
+  /** `false`: nobody said that it is written. It may be all the same. */
+  write(key: string, value: string): Promise<boolean>;
+  /** `null`: it was never written. Throws when nobody answers. */
+  read(key: string): Promise<string | null>;
+  close(): void;
+}
+
+/** Requests go out in bunches: to wake every store for each takes twice the processor time. */
+const TICK_MS = 500;
+const MOST_UNDER_WAY = 200;
+const READ_TRIES = 5;
+
+/** Requests a second after so many seconds. */
+const RATES: Readonly<Record<Demand, (seconds: number) => number>> = {
+  steady: () => 20,
+  'hot-key': () => 50,
+  growing: (seconds) => 20 + 180 * Math.min(1, seconds / 60),
+};
+
+/** A key with one writer, whose values only rise. */
+interface Place {
+  key: string;
+  isWriting: boolean;
+  /** The last value that was said to be written; 0: none was. */
+  kept: number;
+}
+
+/** Applications that write and read, and at their end read back all that was ever acknowledged. */
+export function useRegisters(registers: Registers, demand: Demand): LabClients {
+  const places: Place[] = registers.keys('0').map((key) => ({ key, isWriting: false, kept: 0 }));
+  const given: { readonly key: string; readonly kept: number }[] = [];
+  const underWay = new Set<Promise<void>>();
+  const began = performance.now();
+  let [due, started, written] = [0, 0, 0];
+  let window = { asked: 0, failed: 0, times: [] as number[] };
+
+  function startDue(): void {
+    due += (RATES[demand]((performance.now() - began) / 1000) * TICK_MS) / 1000;
+    for (; started < due; started += 1) {
+      window.asked += 1;
+      const place = places[demand === 'hot-key' && started % 4 > 0 ? 0 : started % places.length];
+      // Each place is written in one round and read in the next.
+      const isRead = Math.floor(started / places.length) % 2 === 1;
+      if (!place || underWay.size >= MOST_UNDER_WAY) window.failed += 1;
+      else follow(place.isWriting || isRead ? read(place) : write(place));
+    }
+  }
+
+  function follow(request: Promise<boolean>): void {
+    const at = performance.now();
+    const done = request.then((ok) => {
+      if (ok) window.times.push(performance.now() - at);
+      else window.failed += 1;
+    });
+    underWay.add(done);
+    void done.finally(() => underWay.delete(done));
+  }
+
+  const read = ({ key }: Place): Promise<boolean> =>
+    registers.read(key).then(
+      () => true,
+      () => false,
+    );
+
+  async function write(place: Place): Promise<boolean> {
+    written += 1;
+    const value = written;
+    place.isWriting = true;
+    const ok = await registers.write(place.key, String(value));
+    place.isWriting = false;
+    if (ok) place.kept = value;
+    // Nobody knows when a write without an answer arrives: no later one may go to the same key.
+    else moveOn(place);
+    return ok;
+  }
+
+  function moveOn(place: Place): void {
+    given.push({ key: place.key, kept: place.kept });
+    place.key = registers.keys(String(given.length))[places.indexOf(place)] ?? place.key;
+    place.kept = 0;
+  }
+
+  const timer = setInterval(startDue, TICK_MS);
+  let lost: Promise<readonly string[]> | undefined;
+  return {
+    async served() {
+      const { asked, failed, times } = window;
+      window = { asked: 0, failed: 0, times: [] };
+      const p99Ms = times.sort((a, b) => a - b)[Math.ceil(0.99 * times.length) - 1];
+      return { asked, failed, p99Ms: p99Ms === undefined ? null : Math.round(p99Ms) };
+    },
+    end() {
+      lost ??= end();
+      return lost;
+    },
+  };
+
+  async function end(): Promise<readonly string[]> {
+    clearInterval(timer);
+    await Promise.all(underWay);
+    const kept = [...given, ...places].filter((place) => place.kept > 0);
+    const words = await Promise.all(kept.map((place) => whatIsLost(registers, place)));
+    registers.close();
+    return words.flatMap((line) => line ?? []);
+  }
+}
+
+async function whatIsLost(registers: Registers, { key, kept }: Pick<Place, 'key' | 'kept'>): Promise<string | null> {
+  for (let tried = 1; ; tried += 1)
+    try {
+      const value = Number(await registers.read(key));
+      return value >= kept ? null : `an acknowledged write is lost: ${key} has ${value}, not ${kept}`;
+    } catch (error) {
+      if (tried === READ_TRIES) return (error as Error).message;
+    }
+}

@@ -1,0 +1,82 @@
+import { connectAnyLab } from '../../../lab/connect.js';
+import { endLab } from '../../../lab/labd/down.js';
+import { launchLab } from '../../../lab/labd/launch.js';
+import { DEFAULT_SHAPE, type LabTopology, planNodes } from '../../../lab/labd/topology.js';
+import { createStoreClient } from '../../../lab/store/client.js';
+import { regionKey } from '../../../lab/store/layout.js';
+import type { LabShape, Likeness } from '../../../src/subject/onboarding.js';
+import type { LabType } from '../../lab-type.js';
+import { DECOYS } from '../decoys.js';
+import { FAULTS } from '../faults.js';
+import { orderPd, readPd } from '../pd-api.js';
+import { snapshotOf } from '../snapshot.js';
+import { SYMPTOMS } from '../symptoms.js';
+import { type Registers, useRegisters } from './registers.js';
+
+/** The stand-in cluster of `lab/`. */
+export const TIKV_LAB: LabType = {
+  program: ({ dir, profile, shape = {} }) => ({
+    script: 'lab/labd/main.ts',
+    args: ['--dir', dir, ...(profile ? ['--profile', profile] : []), ...shapeOptions(shape)],
+  }),
+  launch: ({ shape, ...options }) => launchLab({ ...options, ...shape }),
+  connect: connectAnyLab,
+  end: endLab,
+  describe(dir) {
+    const { pd, stores, host } = connectAnyLab(dir).topology();
+    return {
+      parts: [`${pd.length} PD`, `${stores.length} stores`],
+      kind: 'stand-in',
+      entrance: `PD ${pd.map(({ clientUrl }) => clientUrl).join(' ')}`,
+      host,
+    };
+  },
+  faults: FAULTS,
+  symptoms: SYMPTOMS,
+  decoys: DECOYS,
+  targetsOf({ targets }, shape) {
+    if (targets === 'nothing') return [];
+    const role = targets === 'store' ? 'store' : 'pd';
+    const nodes = planNodes({ dir: '', basePort: 0, shape: { ...DEFAULT_SHAPE, ...shape } });
+    return nodes.filter((node) => node.role === role).map(({ name }) => name);
+  },
+  snapshot: (dir) => snapshotOf(connectAnyLab(dir)),
+  clients: async (dir, demand) => useRegisters(registersOf(connectAnyLab(dir).topology()), demand),
+  adopt: (dir, settings) => adoptSettings(connectAnyLab(dir).topology(), settings),
+  isAtRest: async (dir) => (await readPd<readonly string[]>(connectAnyLab(dir).topology(), '/operators')).length === 0,
+  machines: async () => (await import('./machines.js')).TIKV_MACHINES,
+};
+
+/** Those that this PD knows, too, and has other values for. */
+async function adoptSettings(topology: LabTopology, settings: Likeness['settings']): Promise<void> {
+  const config = await readPd<Record<'schedule' | 'replication', Readonly<Record<string, unknown>>>>(
+    topology,
+    '/config',
+  );
+  const own = { ...config.schedule, ...config.replication };
+  for (const [name, value] of Object.entries(settings))
+    if (name in own && String(own[name]) !== String(value))
+      await orderPd(topology, { method: 'POST', path: '/config', body: { [name]: value } });
+}
+
+/** `regionMib` is `--region-mib` to labd. */
+const shapeOptions = (shape: LabShape): string[] =>
+  Object.entries(shape).flatMap(([name, size]) => [
+    `--${name.replaceAll(/[A-Z]/g, (big) => `-${big.toLowerCase()}`)}`,
+    String(size),
+  ]);
+
+/** Of the stand-in's stores; real ones do not answer it. */
+function registersOf({ pd }: LabTopology): Registers {
+  const client = createStoreClient({ pd: pd.map(({ clientUrl }) => clientUrl), attemptMs: 500, giveUpMs: 3_000 });
+  return {
+    keys: (name) => Array.from({ length: DEFAULT_SHAPE.regions }, (_, region) => regionKey(region, `-trial-${name}`)),
+    write: async (key, value) => (await client.put(key, value)).ok,
+    async read(key) {
+      const result = await client.get(key);
+      if (result.ok) return result.value;
+      throw new Error(`${key} could not be read: ${result.failures.at(-1)?.kind ?? 'no answer'}`);
+    },
+    close: client.close,
+  };
+}

@@ -1,0 +1,113 @@
+import type { Instant, Target } from '../ids.js';
+import { fingerprint, type Severity, type Violation } from '../monitor/violation.js';
+import { isOwnAlert, OWN_ALERT_REASON } from './own-notification.js';
+
+/** One alert of a monitoring system that is not ours. */
+export interface Alert {
+  /** Tells it from every other: made of all of its labels. */
+  readonly key: string;
+  readonly status: 'firing' | 'resolved';
+  readonly labels: Readonly<Record<string, string>>;
+  /** What it says of itself, in one line. */
+  readonly text: string;
+  readonly since: Instant;
+}
+
+/** What is said of one subject, alert by alert. */
+export interface AlertReport {
+  readonly subject: string;
+  readonly firing: readonly { readonly key: string; readonly violation: Violation }[];
+  readonly over: readonly { readonly key: string; readonly fingerprint: string }[];
+}
+
+export interface SortedAlerts {
+  readonly reports: readonly AlertReport[];
+  /** Alerts that file nothing, and why. */
+  readonly ignored: readonly { readonly alert: string; readonly why: string }[];
+}
+
+/** The subjects of a worker with a way to tell which of their nodes an address is; `null`: none of them. */
+export type NodesOf = ReadonlyMap<string, (address: string) => Target | null>;
+
+/** Labels that may name a node; the first that does counts. */
+const TARGET_LABELS = ['medic_target', 'instance', 'address', 'store'] as const;
+const SUBJECT_LABELS = ['medic_subject', 'cluster', 'tidb_cluster'] as const;
+/** By the labels `severity` and `level`. What is not listed is `medium`. */
+const SEVERITIES: Readonly<Record<string, Severity>> = {
+  emergency: 'critical',
+  critical: 'critical',
+  page: 'critical',
+  error: 'high',
+  high: 'high',
+  major: 'high',
+  info: 'info',
+  none: 'info',
+  debug: 'info',
+};
+
+/**
+ * Turns alerts into violations with fingerprints of our own: subject, name and node. Those of the monitoring system change
+ * with every label that somebody adds.
+ */
+export function sortAlerts(alerts: readonly Alert[], nodes: NodesOf): SortedAlerts {
+  const ignored: { alert: string; why: string }[] = [];
+  const told = new Map<string, { firing: Map<string, Violation>; over: Map<string, string> }>();
+  for (const alert of alerts) {
+    const subject = subjectFor(alert, nodes);
+    const why =
+      subject === null
+        ? `no subject here is meant; there are ${[...nodes.keys()].join(', ')}`
+        : getReasonToIgnore(alert);
+    if (subject === null || why !== null) {
+      ignored.push({ alert: nameOf(alert), why: why ?? '' });
+      continue;
+    }
+    const of = told.get(subject) ?? { firing: new Map(), over: new Map() };
+    told.set(subject, of);
+    const violation = violationOf(alert, subject, nodes.get(subject) ?? (() => null));
+    const { key } = alert;
+    if (alert.status === 'resolved') of.over.set(key, violation.fingerprint);
+    else of.firing.set(key, violation);
+  }
+  const reports = [...told].map(([subject, { firing, over }]) => ({
+    subject,
+    firing: [...firing].map(([key, violation]) => ({ key, violation })),
+    over: [...over].flatMap(([key, fingerprint]) => (firing.has(key) ? [] : [{ key, fingerprint }])),
+  }));
+  return { reports, ignored };
+}
+
+function subjectFor({ labels }: Alert, nodes: NodesOf): string | null {
+  const named = SUBJECT_LABELS.map((label) => labels[label]).find((name) => name !== undefined && nodes.has(name));
+  if (named !== undefined) return named;
+  // A name that was given and is not ours is somebody else's cluster.
+  if (labels.medic_subject !== undefined) return null;
+  const [only] = nodes.keys();
+  return nodes.size === 1 ? (only ?? null) : null;
+}
+
+const severityOf = ({ labels: { severity, level } }: Alert): Severity =>
+  SEVERITIES[(severity ?? level ?? '').toLowerCase()] ?? 'medium';
+
+/** Returns why a firing alert opens no ticket, or `null`. A resolved alert is always passed on, so that it can clear an earlier one. */
+function getReasonToIgnore(alert: Alert): string | null {
+  if (alert.status === 'resolved') return null;
+  if (isOwnAlert(alert.text)) return OWN_ALERT_REASON;
+  return severityOf(alert) === 'info' ? 'its severity only informs' : null;
+}
+
+const nameOf = ({ labels }: Alert): string => labels.alertname ?? 'unnamed';
+
+function violationOf(alert: Alert, subject: string, nodeAt: (address: string) => Target | null): Violation {
+  const given = TARGET_LABELS.flatMap((label) => alert.labels[label] ?? []);
+  const target = given.map(nodeAt).find((node) => node !== null) ?? null;
+  const invariant = `alert:${nameOf(alert)}`;
+  return {
+    invariant,
+    target,
+    severity: severityOf(alert),
+    message: alert.text,
+    fingerprint: fingerprint(subject, invariant, target ?? given[0] ?? null),
+    since: alert.since,
+  };
+}

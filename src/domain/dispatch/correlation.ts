@@ -1,0 +1,185 @@
+import type { Instant, Target, TicketId } from '../ids.js';
+import { between } from '../ids.js';
+import { isMoreSevere, mergeViolations, type Report, takesPriority, type Violation } from '../monitor/violation.js';
+
+/** What the desk remembers of an open ticket. */
+export interface OpenTicket {
+  readonly id: TicketId;
+  readonly openedAt: Instant;
+  /** Declared target of its violations; `null` while it has only untargeted symptoms. */
+  readonly target: Target | null;
+  /** Every violation it was ever given that has not cleared. */
+  readonly active: readonly Violation[];
+  /**
+   * Its workflow ended otherwise than resolved while something went on: somebody has decided on it. What belongs to it is
+   * still gathered here and not filed again, until all of it has cleared once.
+   */
+  readonly quiet?: true;
+}
+
+/** What a report asks the desk to do, in this order. */
+export interface Dispatch {
+  readonly attach: readonly { readonly ticket: TicketId; readonly violations: readonly Violation[] }[];
+  readonly open: readonly { readonly target: Target | null; readonly violations: readonly Violation[] }[];
+  readonly clear: readonly { readonly ticket: TicketId; readonly violations: readonly Violation[] }[];
+}
+
+/** Untargeted symptoms belong to the oldest ticket that is not older than this. */
+export const SYMPTOM_WINDOW_MS = 60_000;
+
+/** So many untargeted symptoms are a storm: what is found broken meanwhile may have nothing to do with it. */
+const STORM = 10;
+
+/** `apart`: a ticket that holds a storm takes in no fault with a target. `together`: it did in 0.1. */
+export type StormRule = 'apart' | 'together';
+
+export interface CorrelationRules {
+  /** @default 'apart' */
+  readonly storms?: StormRule;
+  /**
+   * Whether a rise in severity reaches its ticket, and a worse fault than that of a closed ticket opens a new one.
+   * It is `false` only while an older history replays.
+   *
+   * @default true
+   */
+  readonly routesWorseSymptoms?: boolean;
+}
+
+/**
+ * Turns one level-triggered report into work. Same declared target: same ticket. Untargeted symptoms: the oldest
+ * ticket of the last minute, else one ticket of their own, which the first targeted violation of that minute joins.
+ * Something clears only when its invariant was judged long enough and it is neither active nor suspect, or when the source
+ * beside the patrol that told of it says that it is over.
+ */
+export function correlate(tickets: readonly OpenTicket[], report: Report, rules: CorrelationRules = {}): Dispatch {
+  const { storms = 'apart', routesWorseSymptoms = true } = rules;
+  const worsened = routesWorseSymptoms ? findWorsened(tickets, report) : [];
+  const moved = worsened.filter(({ isQuiet }) => isQuiet);
+  const known = new Set(tickets.flatMap((ticket) => ticket.active.map((v) => v.fingerprint)));
+  const fresh = [
+    ...report.active.filter((violation) => !known.has(violation.fingerprint)),
+    ...moved.flatMap(({ violations }) => violations),
+  ];
+  const targets = [...new Set(fresh.flatMap((v) => (v.target === null ? [] : [v.target])))];
+  const plan = new Plan(tickets, report.at, { storms, routesWorseSymptoms });
+  for (const { ticket, violations, isQuiet } of worsened) if (!isQuiet) plan.attach(ticket, violations);
+  for (const target of targets)
+    plan.place(
+      target,
+      fresh.filter((v) => v.target === target),
+    );
+  const untargeted = fresh.filter((v) => v.target === null);
+  if (untargeted.length > 0) plan.placeSymptoms(untargeted);
+  return {
+    ...plan.result(),
+    clear: [...cleared(tickets, report), ...moved.map(({ ticket, violations }) => ({ ticket, violations }))],
+  };
+}
+
+/** Finds known violations whose severity rose. Those of a quiet ticket leave it, because nobody watches that ticket. */
+function findWorsened(tickets: readonly OpenTicket[], { active }: Report) {
+  const reported = new Map(active.map((violation) => [violation.fingerprint, violation]));
+  return tickets.flatMap(({ id, quiet, active: known }) => {
+    const violations = known.flatMap(({ fingerprint, severity }) => {
+      const now = reported.get(fingerprint);
+      return now && isMoreSevere(now.severity, severity) ? [now] : [];
+    });
+    return violations.length > 0 ? [{ ticket: id, isQuiet: quiet === true, violations }] : [];
+  });
+}
+
+function cleared(tickets: readonly OpenTicket[], report: Report): Dispatch['clear'] {
+  const isClear = clearedBy(report);
+  return tickets
+    .map((ticket) => ({ ticket: ticket.id, violations: ticket.active.filter(isClear) }))
+    .filter((entry) => entry.violations.length > 0);
+}
+
+function clearedBy(report: Report): (violation: Violation) => boolean {
+  const held = new Set([...report.active.map((v) => v.fingerprint), ...report.suspect]);
+  const judged = new Set(report.judged);
+  const over = new Set(report.cleared);
+  return ({ invariant, fingerprint }) => !held.has(fingerprint) && (judged.has(invariant) || over.has(fingerprint));
+}
+
+/** Collects placements, so that everything that belongs together opens one ticket. */
+class Plan {
+  private readonly attached = new Map<TicketId, Violation[]>();
+  private readonly opened: { target: Target | null; violations: Violation[] }[] = [];
+  private readonly adopted = new Set<TicketId>();
+
+  constructor(
+    private readonly tickets: readonly OpenTicket[],
+    private readonly at: Instant,
+    private readonly rules: Required<CorrelationRules>,
+  ) {}
+
+  place(target: Target, violations: readonly Violation[]): void {
+    const ticket =
+      this.candidatesFor(violations).find((t) => t.target === target) ?? this.recentSymptomTicket(violations);
+    if (!ticket) {
+      this.opened.push({ target, violations: [...violations] });
+      return;
+    }
+    if (ticket.target === null) this.adopted.add(ticket.id);
+    this.attach(ticket.id, violations);
+  }
+
+  placeSymptoms(violations: readonly Violation[]): void {
+    const ticket = this.recent(violations).at(0);
+    const [first] = this.opened;
+    const old = this.candidatesFor(violations).find((t) => t.target === null);
+    if (ticket) this.attach(ticket.id, violations);
+    else if (first) first.violations.push(...violations);
+    else if (old) this.attach(old.id, violations);
+    else this.opened.push({ target: null, violations: [...violations] });
+  }
+
+  result(): Pick<Dispatch, 'attach' | 'open'> {
+    return { attach: [...this.attached].map(([ticket, violations]) => ({ ticket, violations })), open: this.opened };
+  }
+
+  attach(ticket: TicketId, violations: readonly Violation[]): void {
+    this.attached.set(ticket, [...(this.attached.get(ticket) ?? []), ...violations]);
+  }
+
+  /** A quiet ticket only takes symptoms of the fault that it was closed with, never a worse one. */
+  private candidatesFor(violations: readonly Violation[]): readonly OpenTicket[] {
+    const hides = ({ quiet, active }: OpenTicket) =>
+      quiet === true &&
+      violations.some(
+        (v) => takesPriority(v, active) || active.every(({ severity }) => isMoreSevere(v.severity, severity)),
+      );
+    return this.openFirst().filter((ticket) => !this.rules.routesWorseSymptoms || !hides(ticket));
+  }
+
+  private recent(violations: readonly Violation[]): readonly OpenTicket[] {
+    return this.candidatesFor(violations).filter((ticket) => between(ticket.openedAt, this.at) <= SYMPTOM_WINDOW_MS);
+  }
+
+  /** Open ones before quiet ones, the oldest first. */
+  private openFirst(): readonly OpenTicket[] {
+    return [...this.tickets].sort(
+      (a, b) => Number(a.quiet ?? false) - Number(b.quiet ?? false) || a.openedAt.localeCompare(b.openedAt),
+    );
+  }
+
+  private recentSymptomTicket(violations: readonly Violation[]): OpenTicket | undefined {
+    const isOpen = ({ active }: OpenTicket) => this.rules.storms === 'together' || active.length < STORM;
+    return this.recent(violations).find(
+      (ticket) => ticket.target === null && !this.adopted.has(ticket.id) && isOpen(ticket),
+    );
+  }
+}
+
+/** The ticket after violations were given to it; an untargeted one takes the first declared target. */
+export function withViolations(ticket: OpenTicket, violations: readonly Violation[]): OpenTicket {
+  const target = ticket.target ?? violations.find((v) => v.target !== null)?.target ?? null;
+  return { ...ticket, target, active: mergeViolations(ticket.active, violations) };
+}
+
+/** The ticket after violations cleared. */
+export function withoutViolations(ticket: OpenTicket, violations: readonly Violation[]): OpenTicket {
+  const gone = new Set(violations.map((v) => v.fingerprint));
+  return { ...ticket, active: ticket.active.filter((v) => !gone.has(v.fingerprint)) };
+}

@@ -1,0 +1,70 @@
+import type { Agent } from '../agents/agent.js';
+import type { Event, Trigger } from './event.js';
+
+/** Who gets an event. `agent` is `null` where a person has to decide. */
+export interface Route {
+  readonly agent: string | null;
+  readonly because: string;
+}
+
+/** What one agent says to an event. */
+export interface Claim {
+  readonly agent: string;
+  /** How much its best trigger asks for; `null`: none fits. */
+  readonly asks: number | null;
+  readonly why: string;
+}
+
+type Declared = Pick<Agent, 'name' | 'triggers'>;
+
+/**
+ * Routes by what agents declare, and by nothing else. Of several that fit, the one whose trigger asks for most has it; two that ask for
+ * as much are for a person to tell apart, as is what no agent declares.
+ */
+export function routeOf(event: Event, agents: readonly Declared[]): Route {
+  const fitting = claimsOf(event, agents).filter(({ asks }) => asks !== null);
+  const most = Math.max(...fitting.map(({ asks }) => asks ?? 0));
+  const [first, ...others] = fitting.filter(({ asks }) => asks === most);
+  if (!first) return { agent: null, because: `no agent declares ${tellEvent(event)}` };
+  if (others.length === 0) return { agent: first.agent, because: first.why };
+  const names = [first, ...others].map(({ agent }) => agent).join(' and ');
+  return { agent: null, because: `${names} declare ${tellEvent(event)} alike` };
+}
+
+/** What each agent says to it, for whoever wonders. */
+export const claimsOf = (event: Event, agents: readonly Declared[]): readonly Claim[] =>
+  agents.map(({ name, triggers = [] }) => {
+    const best = triggers.filter((trigger) => whyNot(trigger, event) === null).sort((a, b) => asksOf(b) - asksOf(a))[0];
+    if (best) return { agent: name, asks: asksOf(best), why: `it declares ${tellTrigger(best)}` };
+    const nearest = triggers.find(({ from }) => from === event.from);
+    return {
+      agent: name,
+      asks: null,
+      why: nearest ? (whyNot(nearest, event) ?? '') : `it takes nothing from ${event.from}`,
+    };
+  });
+
+const asksOf = ({ kind, when = {} }: Trigger): number => (kind ? 1 : 0) + Object.keys(when).length;
+
+/** `null`: it fits. */
+function whyNot({ from, kind, when = {} }: Trigger, event: Event): string | null {
+  if (from !== event.from) return `it is from ${event.from}, not ${from}`;
+  if (kind && !has(kind, event.kind)) return `it takes ${kind.join(', ')}, not ${event.kind}`;
+  for (const [field, values] of Object.entries(when)) {
+    const given = event.fields[field];
+    if (given === undefined || !has(values, given))
+      return `it asks for ${field} ${values.join(' or ')}, not ${given ?? 'none'}`;
+  }
+  return null;
+}
+
+const has = (values: readonly string[], given: string): boolean =>
+  values.some((value) => value.toLowerCase() === given.toLowerCase());
+
+const tellEvent = ({ from, kind }: Event): string => `${from} ${kind}`;
+
+/** `file junit or test-log`, `github workflow_run with conclusion failure` */
+export function tellTrigger({ from, kind = [], when = {} }: Trigger): string {
+  const fields = Object.entries(when).map(([name, values]) => `${name} ${values.join(' or ')}`);
+  return [from, kind.join(' or '), fields.length > 0 ? `with ${fields.join(', ')}` : ''].filter(Boolean).join(' ');
+}

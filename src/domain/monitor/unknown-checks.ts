@@ -1,0 +1,124 @@
+import type { Instant } from '../ids.js';
+import { type Check, isWhole, type Violation } from './violation.js';
+
+/** What this module needs to know about a check. `Invariant` describes the fields. */
+export interface CheckDefinition {
+  readonly name: string;
+  readonly title: string;
+  readonly optional?: true;
+  readonly explainsUnknown?: true;
+}
+
+/** What the last sample of a subject could not see. */
+export interface Coverage {
+  /** Checks that found no violation but lacked a result for at least one target, although Medic has access to their source. */
+  readonly unknownChecks: readonly string[];
+  /** Names of the sources that gave no data. */
+  readonly missingSources: readonly string[];
+}
+
+/** What Medic remembers about each check, by name. */
+export type CheckHistories = Readonly<Record<string, CheckHistory>>;
+
+interface CheckHistory {
+  /** The check had a result for at least one target. */
+  readonly everKnown: boolean;
+  /** The check had a result for all of its targets. */
+  readonly everComplete: boolean;
+  /** The current run of unknown samples that no other violation explains. */
+  readonly outage: { readonly since: Instant; readonly samples: number } | null;
+}
+
+export interface UnknownChecksInput {
+  readonly subject: string;
+  readonly at: Instant;
+  readonly definitions: readonly CheckDefinition[];
+  readonly checks: readonly Check[];
+  /** What is broken now, including violations that are still within their grace period. */
+  readonly broken: readonly Violation[];
+  /** Why data is missing, for the ticket's message. */
+  readonly reason: string | null;
+}
+
+/** With 5 s samples this is 2 minutes: longer than a PD election plus the time a new leader needs to hear from every region. */
+const CORE_GRACE_SAMPLES = 24;
+/** With 5 s samples this is 3 minutes. Optional sources are polled as rarely as once a minute. */
+const OPTIONAL_GRACE_SAMPLES = 36;
+
+const NO_HISTORY: CheckHistory = { everKnown: false, everComplete: false, outage: null };
+
+/**
+ * Records one sample, and returns a violation for each check that has been unknown for too long.
+ *
+ * The violations have no target, so the dispatcher gathers them in one ticket. Each carries the name of its check, so it clears only
+ * when that check has results again.
+ */
+export function trackUnknownChecks(
+  before: CheckHistories,
+  input: UnknownChecksInput,
+): { readonly histories: CheckHistories; readonly violations: readonly Violation[] } {
+  const histories: Record<string, CheckHistory> = {};
+  const violations: Violation[] = [];
+  for (const definition of input.definitions) {
+    const check = input.checks.find(({ invariant }) => invariant === definition.name);
+    if (!check) continue;
+    const history = before[definition.name] ?? NO_HISTORY;
+    const outage = nextOutage(history, { definition, check }, input);
+    histories[definition.name] = {
+      everKnown: history.everKnown || check.known,
+      everComplete: history.everComplete || isWhole(check),
+      outage,
+    };
+    if (outage && outage.samples >= graceOf(definition))
+      violations.push(toViolation({ definition, check }, outage.since, input));
+  }
+  return { histories, violations };
+}
+
+interface DefinedCheck {
+  readonly definition: CheckDefinition;
+  readonly check: Check;
+}
+
+const graceOf = ({ optional }: CheckDefinition): number => (optional ? OPTIONAL_GRACE_SAMPLES : CORE_GRACE_SAMPLES);
+
+function nextOutage(history: CheckHistory, defined: DefinedCheck, input: UnknownChecksInput): CheckHistory['outage'] {
+  const { outage } = history;
+  if (isWhole(defined.check) || isCoverageGap(history, defined)) return null;
+  const isReported = outage !== null && outage.samples >= graceOf(defined.definition);
+  // An overloaded machine says nothing about the source, and `status` reports the overload.
+  if (isReported || defined.check.late) return outage;
+  if (isExplained(defined.check, input)) return null;
+  return { since: outage?.since ?? input.at, samples: (outage?.samples ?? 0) + 1 };
+}
+
+/** Checks whether the missing data comes from a source that has never worked and that Medic can do without. */
+function isCoverageGap({ everKnown, everComplete }: CheckHistory, { definition, check }: DefinedCheck): boolean {
+  if (check.known) return check.unavailable === true || (definition.optional === true && !everComplete);
+  return !everKnown && (check.unavailable === true || definition.optional === true);
+}
+
+/** Checks whether another violation already tells a person why this check has no result. */
+function isExplained({ broken: own, unjudged = [] }: Check, { broken, definitions }: UnknownChecksInput): boolean {
+  const explainsAll = ({ invariant, severity }: Violation) =>
+    severity === 'critical' || definitions.some(({ name, explainsUnknown }) => explainsUnknown && name === invariant);
+  if (own.length > 0 || broken.some(explainsAll)) return true;
+  return unjudged.length > 0 && unjudged.every((name) => broken.some(({ target }) => target === name));
+}
+
+function toViolation(
+  { definition, check }: DefinedCheck,
+  since: Instant,
+  { subject, reason }: UnknownChecksInput,
+): Violation {
+  const targets = check.known ? ` for ${check.unjudged?.join(', ')}` : '';
+  return {
+    invariant: definition.name,
+    fingerprint: `${subject}:${definition.name}:(unknown)`,
+    target: null,
+    severity: definition.optional ? 'medium' : 'high',
+    message: `Medic cannot check "${definition.title}"${targets}${reason === null ? '' : ` (${reason})`}`,
+    since,
+    unknown: true,
+  };
+}

@@ -1,0 +1,106 @@
+import type { Basis, BasisFact, Proposal, Step, StepRuling } from '../approval/proposal.js';
+import { confidenceOf } from '../diagnosis/board.js';
+import { causeName } from '../diagnosis/cause.js';
+import type { Evidence } from '../diagnosis/evidence.js';
+import type { Hypothesis } from '../diagnosis/hypothesis.js';
+import { describeCall } from '../diagnosis/query.js';
+import type { TicketId } from '../ids.js';
+import { tellAuthor, tellEvidence, tellGrounds, tellInverse, tellRuling } from './story.js';
+
+/*
+ * What a person decides by, apart from the clock. Screens print it, and the hash that an answer names is made of it: so there is
+ * nothing on the card that an answer would not cover.
+ */
+
+/** One part of the card, like `risk`, with its lines. */
+export type Section = readonly [name: string, lines: readonly string[]];
+
+/** Why something is proposed; it stands before policy rules on it. */
+export interface Case {
+  readonly id: TicketId;
+  readonly severity: string;
+  readonly symptom: string;
+  readonly proposal: Omit<Proposal, 'steps'>;
+  readonly board: readonly Hypothesis[];
+  readonly evidence: readonly Evidence[];
+}
+
+/** The first one is the line on which the ticket stands. */
+export const caseSections = (of: Case): readonly [Section, Section, ...Section[]] => [
+  ['ticket', [`${of.id}  severity ${of.severity}`]],
+  ['symptom', [of.symptom]],
+  ['why', why(of)],
+  ...tellGrounds(of.proposal).map(({ name, words }): Section => [name, [words]]),
+];
+
+/** What is to run, and what policy says of it. */
+export interface RuledPlan {
+  readonly proposal: Proposal;
+  /** Absent in tickets of 0.1, like the margin. */
+  readonly steps?: readonly StepRuling[];
+  readonly basis: Basis;
+  readonly margin?: string;
+}
+
+export const planSections = ({ proposal, steps, basis, margin }: RuledPlan): readonly Section[] => [
+  ...proposal.steps.map((step, i): Section => [`step ${i + 1}`, stepLines(step, steps?.[i])]),
+  ['effect', [proposal.effect]],
+  ['risk', [proposal.risk]],
+  ...(margin ? [['margin', [margin]] as const] : []),
+  ['facts', [basisWords(basis, proposal.steps.length)]],
+  ...(proposal.steps.some(({ inverse }) => inverse.kind === 'restore') ? [IF_WORSE] : []),
+];
+
+/** `PROPOSAL #2  start the store tikv-0 (by ana)` */
+export const cardTitle = ({ number, title, by, signed }: Omit<Proposal, 'steps'>): string =>
+  `PROPOSAL #${number}  ${title}${by === undefined ? '' : ` (by ${tellAuthor({ by, signed })})`}`;
+
+/** Whoever approves a plan approves that, too. */
+const IF_WORSE: Section = ['if worse', ['what ran is undone by itself, the last step first']];
+
+/** The cause with every piece of evidence that speaks for it, and what was ruled out. */
+function why({ proposal, board, evidence }: Case): string[] {
+  const leading = board.find(({ id }) => id === proposal.hypothesis);
+  const cited = new Set([...(leading?.for ?? []), ...proposal.evidence]);
+  const refuted = board.filter(({ status }) => status === 'refuted').map(ruledOut);
+  return [
+    leading ? believed(leading) : causeName(proposal.cause),
+    ...evidence.filter(({ id }) => cited.has(id)).map((each) => `  ${tellEvidence(each)}`),
+    ...(refuted.length > 0 ? [`ruled out: ${refuted.join(', ')}`] : []),
+  ];
+}
+
+const believed = (h: Hypothesis): string =>
+  `${h.id} ${causeName(h.cause)} (${confidenceOf(h).toFixed(2)}): ${h.because}${h.against.length > 0 ? `; against it ${h.against.join(' ')}` : ''}`;
+
+/** Its reason is with the evidence: `e N` shows it. */
+const ruledOut = ({ id, cause, against }: Hypothesis): string => `${id} ${causeName(cause)} (${against.join(' ')})`;
+
+function stepLines(step: Step, ruled: StepRuling | undefined): string[] {
+  const call = describeCall(step.call);
+  const commands = ruled?.commands ?? [];
+  const isFlat = commands.length <= 1 && commands.every((command) => call.endsWith(command));
+  return [
+    call,
+    ...(isFlat ? [] : commands.map((command, i) => `  runs ${i + 1}. ${command}`)),
+    ...(ruled ? [`  ${tellRuling(ruled.ruling)}`] : []),
+    ...(ruled?.trial ? ['  tried without a change, it says:', ...ruled.trial.map((line) => `    ${line}`)] : []),
+    `  undo: ${tellInverse(step)}`,
+    ...(step.inverse.kind === 'restore' ? [`    ${describeCall(step.inverse.call)}`] : []),
+  ];
+}
+
+/** The facts that policy checked for a plan of so many steps. What holds for all steps is said once. */
+export function basisWords(basis: Basis, steps: number): string {
+  const facts = basis.filter(isTold).map(({ fact, value }) => `${inWords(fact)}: ${value}`);
+  const isOfAll = (words: string) => facts.filter((other) => bare(other) === bare(words)).length === steps;
+  return [...new Set(facts.map((words) => (isOfAll(words) ? bare(words) : words)))].join(' · ');
+}
+
+/** Names of facts are compared with those of older records, so that one keeps its name there. */
+const inWords = (fact: string): string => fact.replace('gaps in the picture', 'gaps in the cluster state');
+
+const bare = (words: string): string => words.replace(/^step \d+: /, '');
+
+/** The bytes of a step stand with the step already. */
+const isTold = ({ fact, compare }: BasisFact): boolean => compare !== 'shown' && !/(^|: )(command|undo)$/.test(fact);

@@ -1,0 +1,26 @@
+import { isClosed } from '../ticket/phases.js';
+import type { Ticket } from '../ticket/ticket.js';
+
+/** A verb as it is typed behind `medic`, and what it is for. */
+export interface NextVerb {
+  readonly words: string;
+  readonly what: string;
+}
+
+/** What a person can do about a ticket now, the likeliest first. */
+export function nextVerbs({ id, phase, taken }: Pick<Ticket, 'id' | 'phase' | 'taken'>): readonly NextVerb[] {
+  const timeline = { words: `timeline ${id}`, what: 'all that happened' };
+  const hint = { words: `hint ${id} TEXT`, what: 'say what you know or did; Medic goes on from there' };
+  const close = { words: `close ${id} --reason TEXT`, what: 'end it' };
+  if (isClosed(phase)) return [timeline];
+  if (taken) return [hint, close, timeline];
+  if (phase === 'escalated')
+    return [hint, { words: `take ${id} --reason TEXT`, what: 'do it yourself; Medic only watches' }, close, timeline];
+  if (phase === 'awaiting-approval')
+    return [
+      { words: `decide ${id}`, what: 'all facts, then your answer' },
+      { words: `approve ${id} --reason TEXT`, what: 'let it run' },
+      { words: `deny ${id} --reason TEXT`, what: 'Medic tries another way' },
+    ];
+  return [{ words: `watch ${id}`, what: 'follow it' }, hint];
+}

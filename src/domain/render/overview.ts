@@ -1,0 +1,136 @@
+import { reportSections } from '../agents/agent-report.js';
+import { tellNeed } from '../approval/approval.js';
+import { confidenceOf, leading } from '../diagnosis/board.js';
+import { causeName } from '../diagnosis/cause.js';
+import type { Evidence } from '../diagnosis/evidence.js';
+import type { Hypothesis } from '../diagnosis/hypothesis.js';
+import { memoryLines } from '../diagnosis/memory.js';
+import { describeCall } from '../diagnosis/query.js';
+import type { Instant } from '../ids.js';
+import { isClosed } from '../ticket/phases.js';
+import type { Pending, Ticket } from '../ticket/ticket.js';
+import type { Section } from './card.js';
+import { dots, tellAuthor, tellEvidence, tellRuling, tellSpent } from './story.js';
+import { listSymptoms, withAge } from './symptom-lines.js';
+import { tellTime } from './tell-time.js';
+
+/** Lines of a kind that are shown; the others are counted. */
+const MOST = 3;
+
+/**
+ * A ticket as somebody reads it whom it woke: what is wrong and since when, why we think so, what is proposed or was done. Screens,
+ * reports, notifications and the details in Temporal's UI all tell it so. Without `now` each time has its date.
+ */
+export function overview(ticket: Ticket, now?: Instant): readonly Section[] {
+  if (ticket.errand) return overviewOfErrand(ticket);
+  const sections: readonly Section[] = [
+    ['needs you', whyPerson(ticket)],
+    ['known', ticket.memory ? memoryLines(ticket.memory).slice(0, MOST) : []],
+    ['wrong', listSymptoms(ticket, now)],
+    ['cluster', lastState(ticket, now)],
+    ['cause', cause(ticket, now)],
+    ['evidence', few(evidence(ticket).map(tellEvidence))],
+    ['ruled out', ruledOut(ticket)],
+    ['tried', few(tried(ticket))],
+    ...(ticket.pending ? plan(ticket.pending, now) : []),
+    ['proof', proof(ticket)],
+    ['used', isClosed(ticket.phase) ? [tellSpent(ticket.spent)] : []],
+  ];
+  return sections.filter(([, lines]) => lines.length > 0);
+}
+
+/** What an agent was given, and what it made of it. */
+function overviewOfErrand(ticket: Ticket): readonly Section[] {
+  const { report, explained = '', symptom, spent } = ticket;
+  const sections: readonly Section[] = [
+    ['needs you', whyPerson(ticket).filter((why) => why !== report?.summary)],
+    ['given', [symptom]],
+    ['found', report ? [report.summary] : []],
+    ...(report ? reportSections(report) : []),
+    ['explained', explained === '' ? [] : explained.split('\n')],
+    ['tried', few(tried(ticket))],
+    ...(ticket.pending ? plan(ticket.pending) : []),
+    ['proof', proof(ticket)],
+    ['used', isClosed(ticket.phase) ? [tellSpent(spent)] : []],
+  ];
+  return sections.filter(([, lines]) => lines.length > 0);
+}
+
+/** The same as text, its names in a column. */
+export const inColumns = (sections: readonly Section[]): string[] =>
+  sections.flatMap(([name, lines]) => lines.map((line, i) => `${(i === 0 ? name : '').padEnd(9)} ${line}`));
+
+function few(lines: readonly string[]): readonly string[] {
+  const more = lines.length - MOST;
+  return more > 0 ? [`${more} earlier`, ...lines.slice(-MOST)] : lines;
+}
+
+/** The first line of what was handed over says it. */
+function whyPerson({ id, phase, brief }: Ticket): readonly string[] {
+  const [first = ''] = brief?.split('\n') ?? [];
+  return phase === 'escalated' && first !== '' ? [first.replace(`${id} needs a person: `, '')] : [];
+}
+
+/** The first line of the cluster state that was read last. */
+function lastState({ trail, phase, symptomLog }: Ticket, now?: Instant): readonly string[] {
+  const last = trail.events.findLast((event) => event.type === 'picture');
+  if (last?.type !== 'picture' || isClosed(phase) || last.at < (symptomLog?.reopenedAt ?? '')) return [];
+  return last.lines.slice(0, 1).map((line) => withAge(line, last.at, now));
+}
+
+function cause({ board, trail, phase }: Ticket, now?: Instant): readonly string[] {
+  const first = leading(board);
+  const others = board.filter((h) => h !== first && h.status !== 'refuted').map(believed);
+  if (!first) return board.length > 0 ? ['none that is known fits'] : [];
+  const line = `${believed(first)}: ${first.because}`;
+  const diagnosedAt = isClosed(phase) ? undefined : trail.events.findLast(({ type }) => type === 'thought')?.at;
+  return [
+    diagnosedAt ? withAge(line, diagnosedAt, now) : line,
+    ...(others.length > 0 ? [`or ${others.join(', ')}`] : []),
+  ];
+}
+
+const believed = (h: Hypothesis): string => `${causeName(h.cause)} (${confidenceOf(h).toFixed(2)})`;
+
+/** What speaks for the leading hypothesis, else what was asked last. */
+function evidence({ board, evidence: all, symptomLog }: Ticket): readonly Evidence[] {
+  const queries = all.filter(({ call, at }) => call !== null && at >= (symptomLog?.reopenedAt ?? ''));
+  const cited = queries.filter(({ id }) => leading(board)?.for.includes(id));
+  return cited.length > 0 ? cited : queries;
+}
+
+/** One line. Of the same target as the leading cause the class says it all. */
+function ruledOut({ board }: Ticket): readonly string[] {
+  const target = leading(board)?.cause.target;
+  const refuted = board.filter(({ status }) => status === 'refuted').map(({ cause: one }) => one);
+  const names = refuted.map((one) => (one.target === target ? one.class : causeName(one)));
+  return names.length > 0 ? [names.join(', ')] : [];
+}
+
+const tried = ({ proposals }: Ticket): readonly string[] =>
+  proposals
+    .filter(({ end }) => end !== null)
+    .map((p) => `#${p.number} ${p.title} (${causeName(p.cause)}): ${p.end}${p.note ? `, ${p.note}` : ''}`);
+
+function plan({ proposal, ruling, need, approvals = [], expiresAt, changes = [] }: Pending, now?: Instant): Section[] {
+  const { number, title, by, steps, effect, risk } = proposal;
+  const calls = steps.slice(0, MOST).map(({ call }) => describeCall(call));
+  const more = steps.length - calls.length;
+  const given = approvals.map((approval) => `; yes by ${approval.by}, until ${tellTime(approval.expiresAt, now)}`);
+  return [
+    ['proposed', [`#${number} ${title}${by === undefined ? '' : ` (by ${tellAuthor(proposal)})`}`]],
+    ['runs', [...calls, ...(more > 0 ? [`and ${more} more steps`] : [])]],
+    ['effect', [`${effect}; risk: ${risk}`]],
+    ['changed', few(changes)],
+    ['policy', [ruling ? tellRuling(ruling) : 'is being asked']],
+    ['approval', need && expiresAt ? [`${tellNeed(need)}${given.join('')}`] : []],
+  ];
+}
+
+function proof({ phase, proof: done, trail }: Ticket): readonly string[] {
+  if (phase !== 'verifying') return done ? [`${done.result}; cause gone: ${GONE[`${done.causeGone}`]}`] : [];
+  const last = trail.events.findLast((event) => event.type === 'sampled');
+  return last?.type === 'sampled' ? [`${dots(last.inRow, last.needed)} ${last.sample.reason}`] : ['begins'];
+}
+
+const GONE = { true: 'yes', false: 'no', unknown: 'unknown' } as const;

@@ -1,0 +1,90 @@
+import { memoryLines } from '../diagnosis/memory.js';
+import { between } from '../ids.js';
+import { inMarkdown } from '../text/markdown.js';
+import type { Ticket } from '../ticket/ticket.js';
+import type { TrailEvent } from '../ticket/trail.js';
+import { boardLines } from './board-lines.js';
+import type { Section } from './card.js';
+import { nextVerbs } from './next-verbs.js';
+import { inColumns, overview } from './overview.js';
+import { seconds, tell, tellEvidence } from './story.js';
+
+/** What a person needs to take over: why, the ticket on one screen, and what to type. The first line says it all. */
+export function writeBrief(ticket: Ticket, reason: string): string {
+  const verbs = nextVerbs({ ...ticket, phase: 'escalated' }).map(({ words, what }) => `./medic ${words}  (${what})`);
+  return [
+    `${ticket.id} needs a person: ${reason}`,
+    '',
+    ...inColumns([...overview(ticket), ['left', [left(ticket)]], ['you can', verbs]]),
+  ].join('\n');
+}
+
+/** Writes the brief of an escalated ticket again, for the same reason but with its current symptoms. */
+export function refreshBrief(ticket: Ticket): string {
+  const handOver = ticket.trail.events.findLast((event) => event.type === 'moved');
+  if (handOver?.type !== 'moved') return ticket.brief ?? ticket.symptom;
+  return writeBrief({ ...ticket, brief: null }, handOver.because);
+}
+
+function left({ limits, spent }: Ticket): string {
+  return `${limits.turns - spent.turns} turns · ${limits.looks - spent.looks} queries · ${limits.acts - spent.acts} acts`;
+}
+
+/** The report of a closed ticket, in Markdown: the same telling as the screen, with the numbers on top. */
+export function writeReport(ticket: Ticket): string {
+  const start = ticket.trail.events[0]?.at ?? ticket.openedAt;
+  return [
+    `# ${ticket.id}: ${ticket.phase}`,
+    '',
+    ...sectionsInMarkdown([
+      ...overview(ticket).filter(([name]) => name !== 'known'),
+      ...clients(ticket),
+      ['about', [`severity ${ticket.severity} · ${ticket.environment} · ${ticket.agent}`]],
+    ]),
+    '',
+    ...(ticket.memory ? ['## Known before', '', ...bullets(memoryLines(ticket.memory)), ''] : []),
+    '## Hypotheses',
+    '',
+    ...bullets(boardLines(ticket.board)),
+    '',
+    '## What happened',
+    '',
+    `Times count from ${start}.`,
+    '',
+    ...ticket.trail.events.flatMap((event) => tellForReport(event, start)),
+    '',
+    '## Evidence',
+    '',
+    ...bullets(ticket.evidence.map((e) => `${tellEvidence(e)} (sha256 ${e.sha256.slice(0, 12)}, ${e.bytes} bytes)`)),
+    '',
+  ].join('\n');
+}
+
+/** A list, each entry with its name. */
+export const sectionsInMarkdown = (sections: readonly Section[]): string[] =>
+  sections.flatMap(([name, [first = '', ...rest]]) => [
+    `- **${name}** ${inMarkdown(first)}`,
+    ...rest.map((line) => `  - ${inMarkdown(line)}`),
+  ]);
+
+/** How clients were served when it was filed, and at last; nothing where nobody tells. */
+function clients({ trail: { events } }: Ticket): Section[] {
+  const told = events.flatMap((event) => {
+    if (event.type === 'picture') return event.clients ?? [];
+    return event.type === 'sampled' ? (event.sample.clients ?? []) : [];
+  });
+  const [first, last] = [told[0], told.at(-1)];
+  return first === undefined || last === undefined ? [] : [['clients', [`at first ${first}`, `at the end ${last}`]]];
+}
+
+const bullets = (lines: readonly string[]): string[] =>
+  (lines.length > 0 ? lines : ['nothing']).map((line) => `- ${inMarkdown(line)}`);
+
+function tellForReport(event: TrailEvent, start: string): string[] {
+  const { tag, lines, details } = tell(event);
+  const [first, ...rest] = [...lines, ...details];
+  return [
+    `- t+${seconds(between(start, event.at))} **${tag}** ${inMarkdown(first ?? '')}`,
+    ...rest.map((line) => `  - ${inMarkdown(line)}`),
+  ];
+}

@@ -1,0 +1,71 @@
+import { between, type Instant } from '../ids.js';
+import { findWorst, sortBySeverity, type Violation } from '../monitor/violation.js';
+import { isClosed } from '../ticket/phases.js';
+import { beganAt, type Ticket } from '../ticket/ticket.js';
+import { tellTime } from './tell-time.js';
+
+/** Further symptoms are only counted. */
+const MAX_LINES = 3;
+
+/** Facts younger than this are shown as current. */
+const CURRENT_FOR_MS = 30_000;
+
+/**
+ * Describes when a fact was observed, such as `as of 6 min ago`. Text that is stored or sent has no `now`, and gets the time.
+ *
+ * @returns `null` if the fact is still current.
+ */
+function describeAge(observedAt: Instant, now?: Instant): string | null {
+  const ageMs = now === undefined ? Number.POSITIVE_INFINITY : between(observedAt, now);
+  if (ageMs < CURRENT_FOR_MS) return null;
+  if (ageMs < 120_000) return `as of ${Math.floor(ageMs / 1000)} s ago`;
+  return ageMs < 7_200_000 ? `as of ${Math.floor(ageMs / 60_000)} min ago` : `as of ${tellTime(observedAt, now)}`;
+}
+
+/** Appends the age of a fact, unless it is current. */
+export function withAge(line: string, observedAt: Instant, now?: Instant): string {
+  const age = describeAge(observedAt, now);
+  return age === null ? line : `${line} (${age})`;
+}
+
+/** Lists a ticket's active symptoms, the worst first, and then those that have recovered. */
+export function listSymptoms(ticket: Ticket, now?: Instant): readonly string[] {
+  const since = `since ${tellTime(beganAt(ticket), now)}`;
+  const isOpen = !isClosed(ticket.phase);
+  const active = sortBySeverity(ticket.violations).map((symptom, index) => {
+    const age = isOpen ? describeAge(findReportTime(ticket, symptom), now) : null;
+    const notes = [...(index === 0 ? [`since ${tellTime(symptom.since, now)}`] : []), ...(age === null ? [] : [age])];
+    return notes.length === 0 ? symptom.message : `${symptom.message} (${notes.join('; ')})`;
+  });
+  const recovered = isOpen ? listRecovered(ticket, now) : [];
+  const lines = [...truncate(active), ...truncate(recovered)];
+  return lines.length > 0 ? lines : [`${ticket.symptom} (${since})`];
+}
+
+/** Describes in one line how an open ticket's symptoms stand now; `undefined` if its `symptom` is still active. */
+export function describeCurrentSymptom(ticket: Pick<Ticket, 'phase' | 'symptom' | 'violations' | 'cleared'>) {
+  const { phase, symptom, violations, cleared } = ticket;
+  if (isClosed(phase) || cleared.length === 0 || violations.some(({ message }) => message === symptom)) return;
+  return findWorst(violations)?.message ?? `recovered: ${symptom}`;
+}
+
+function listRecovered({ violations, cleared }: Ticket, now?: Instant): readonly string[] {
+  const latest = new Map(cleared.map((entry) => [entry.violation.fingerprint, entry]));
+  for (const { fingerprint } of violations) latest.delete(fingerprint);
+  return [...latest.values()].map(({ violation, at }) => `recovered at ${tellTime(at, now)}: ${violation.message}`);
+}
+
+/** A symptom's message, with the numbers in it, dates from when the symptom was reported. */
+function findReportTime({ trail }: Ticket, { fingerprint, since }: Violation): Instant {
+  const report = trail.events.findLast(
+    (event) =>
+      (event.type === 'filed' || event.type === 'sighted') &&
+      event.violations.some((violation) => violation.fingerprint === fingerprint),
+  );
+  return report?.at ?? since;
+}
+
+function truncate(lines: readonly string[]): readonly string[] {
+  const more = lines.length - MAX_LINES;
+  return more > 0 ? [...lines.slice(0, MAX_LINES), `and ${more} more`] : lines;
+}

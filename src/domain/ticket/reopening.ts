@@ -1,0 +1,112 @@
+import { NOTHING_NOTED } from '../diagnosis/progress.js';
+import { SYMPTOM_WINDOW_MS } from '../dispatch/correlation.js';
+import { between, type Instant } from '../ids.js';
+import { findWorst, isMoreSevere, takesPriority, type Violation } from '../monitor/violation.js';
+import type { Limits } from './limits.js';
+import type { SymptomLog, Ticket } from './ticket.js';
+
+const EMPTY_LOG: SymptomLog = { handled: {}, unhandled: [], reopenCount: 0 };
+
+/** After this many reopenings, only a more severe or higher-priority symptom reopens a ticket. */
+const MAX_MINOR_REOPENINGS = 3;
+
+/** A symptom that returns sooner than this after it recovered is flapping, and does not notify again. */
+const FLAP_WINDOW_MS = 3_600_000;
+
+const getLog = ({ symptomLog }: Ticket): SymptomLog => symptomLog ?? EMPTY_LOG;
+
+export const getNewSymptoms = (ticket: Ticket): readonly Violation[] => getLog(ticket).unhandled;
+
+export const hasNewSymptoms = (ticket: Ticket): boolean => getNewSymptoms(ticket).length > 0;
+
+export interface SymptomChange {
+  readonly at: Instant;
+  /** New symptoms, and known ones whose severity rose. */
+  readonly added: readonly Violation[];
+  readonly cleared: readonly Violation[];
+}
+
+/**
+ * Raises a ticket's severity to that of its worst symptom, and queues the symptoms that need a new investigation.
+ *
+ * @param ticket - The ticket before `change` is applied to its violations.
+ */
+export function triageSymptoms(
+  ticket: Ticket,
+  { at, added, cleared }: SymptomChange,
+): Pick<Ticket, 'severity' | 'symptom' | 'symptomLog'> {
+  const log = getLog(ticket);
+  const replaced = new Set([...added, ...cleared].map(({ fingerprint }) => fingerprint));
+  const fresh = added.filter((symptom) => needsInvestigation(ticket, symptom, at));
+  const worst = findWorst(added);
+  const isWorse = worst !== undefined && isMoreSevere(worst.severity, ticket.severity);
+  return {
+    severity: isWorse ? worst.severity : ticket.severity,
+    symptom: isWorse ? worst.message : ticket.symptom,
+    symptomLog: { ...log, unhandled: [...log.unhandled.filter((v) => !replaced.has(v.fingerprint)), ...fresh] },
+  };
+}
+
+/**
+ * One fault usually breaks several checks within seconds. A symptom that is no worse than the known ones counts as a separate
+ * fault only if it started later, and a different diagnosis rule covers it.
+ */
+function needsInvestigation(ticket: Ticket, symptom: Violation, at: Instant): boolean {
+  if (isMoreSevere(symptom.severity, ticket.severity)) return true;
+  if (isHandled(ticket, symptom, at)) return false;
+  const { violations, openedAt } = ticket;
+  const isKnown = violations.some(({ fingerprint }) => fingerprint === symptom.fingerprint);
+  if (isKnown || takesPriority(symptom, violations)) return true;
+  const { reopenCount, reopenedAt = openedAt } = getLog(ticket);
+  const hasSameRule = symptom.priority !== undefined && violations.some((v) => v.priority === symptom.priority);
+  const isLate = between(reopenedAt, symptom.since) > SYMPTOM_WINDOW_MS;
+  return isLate && !hasSameRule && reopenCount < MAX_MINOR_REOPENINGS;
+}
+
+function isHandled(ticket: Ticket, { fingerprint, severity }: Violation, at: Instant): boolean {
+  const handledAs = getLog(ticket).handled[fingerprint];
+  if (handledAs === undefined || isMoreSevere(severity, handledAs)) return false;
+  const recovery = ticket.cleared.findLast(({ violation }) => violation.fingerprint === fingerprint);
+  return recovery === undefined || between(recovery.at, at) < FLAP_WINDOW_MS;
+}
+
+/** Records that an investigation starts from `symptoms`, or that a person was notified of them. */
+export function markHandled(ticket: Ticket, symptoms: readonly Violation[]): SymptomLog {
+  const log = getLog(ticket);
+  const handled = { ...log.handled };
+  for (const { fingerprint, severity } of [...symptoms, ...log.unhandled]) {
+    const before = handled[fingerprint];
+    if (before === undefined || isMoreSevere(severity, before)) handled[fingerprint] = severity;
+  }
+  return { ...log, handled, unhandled: [] };
+}
+
+/**
+ * Discards the diagnosis that the new symptoms outdate, and renews the turns, queries and time for another one.
+ * The limits on acts and on cost still apply to the ticket as a whole.
+ *
+ * @param allowance - The limits that the ticket was admitted with.
+ */
+export function discardDiagnosis(ticket: Ticket, at: Instant, allowance: Limits): Partial<Ticket> {
+  const { limits, spent, violations, brokenBefore } = ticket;
+  const log = markHandled(ticket, violations);
+  const symptoms = getNewSymptoms(ticket);
+  const headline = findWorst([...symptoms, ...violations]);
+  return {
+    symptom: headline?.message ?? ticket.symptom,
+    symptomLog: { ...log, reopenCount: log.reopenCount + 1, reopenedAt: at },
+    board: [],
+    memory: undefined,
+    proof: null,
+    refusals: [],
+    objections: [],
+    progress: NOTHING_NOTED,
+    brokenBefore: [...new Set([...brokenBefore, ...symptoms.map(({ fingerprint }) => fingerprint)])],
+    limits: {
+      ...limits,
+      turns: spent.turns + allowance.turns,
+      looks: spent.looks + allowance.looks,
+      wallMs: between(ticket.openedAt, at) - ticket.waitedMs + allowance.wallMs,
+    },
+  };
+}

@@ -1,0 +1,36 @@
+import type { StepDraft } from '../approval/proposal.js';
+import { causeName } from '../diagnosis/cause.js';
+import type { NextStep } from '../diagnosis/next-step.js';
+import { describeCall } from '../diagnosis/query.js';
+
+/** What two next steps are compared by: what kind they are and what they are about, never how they are worded. */
+export interface StepKey {
+  readonly kind: NextStep['kind'];
+  /** `process-dead/tikv-2: start-store tikv-2`, the calls of a look in order of their text, a conclusion. */
+  readonly target: string;
+}
+
+export function stepKey(step: NextStep): StepKey {
+  switch (step.kind) {
+    case 'look':
+      return { kind: step.kind, target: step.calls.map(describeCall).sort().join(' · ') };
+    case 'propose': {
+      const steps = step.proposal.steps.map(about);
+      return { kind: step.kind, target: `${causeName(step.proposal.cause)}: ${steps.join(' · ')}` };
+    }
+    case 'conclude':
+      return { kind: step.kind, target: step.conclusion };
+    case 'wait':
+      return { kind: step.kind, target: 'time' };
+    case 'ask':
+    case 'escalate':
+      return { kind: step.kind, target: 'a person' };
+  }
+}
+
+function about(step: StepDraft): string {
+  if (step.kind === 'call') return describeCall(step.call);
+  return `${step.kind === 'action' ? step.action : step.kind} ${step.target}`;
+}
+
+export const sameStep = (a: StepKey, b: StepKey): boolean => a.kind === b.kind && a.target === b.target;

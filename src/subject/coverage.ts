@@ -1,0 +1,12 @@
+import { NOT_AVAILABLE } from '../domain/diagnosis/evidence.js';
+import type { MissingSource } from './protocol.js';
+import type { OpenSubject } from './type.js';
+
+/** Lists the sources that gave no data in this sample, including the hosts if Medic has access to none. */
+export function listMissingSources<P>({ subject, hosts, hostless }: OpenSubject<P>, picture: P): MissingSource[] {
+  const noHosts = hostless !== undefined && hosts.size === 0;
+  return [
+    ...(subject.missingSources?.(picture) ?? []),
+    ...(noHosts ? [{ name: 'host access', reason: hostless.replace(NOT_AVAILABLE, ''), unavailable: true }] : []),
+  ];
+}

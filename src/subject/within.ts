@@ -1,0 +1,44 @@
+import type { Action, CauseClass, DiagnosisRule, Invariant, Suspect } from './protocol.js';
+
+/*
+ * One service may be part of another, like the store behind a rate limiter. What is known of it then holds for its part of the whole
+ * picture: each function here carries one piece of that knowledge over.
+ */
+
+/** Where the part stands in a picture of the whole. */
+export type PartOf<Whole, Part> = (whole: Whole) => Part;
+
+export const invariantWithin = <Whole, Part>(
+  invariant: Invariant<Part>,
+  partOf: PartOf<Whole, Part>,
+): Invariant<Whole> => ({ ...invariant, check: (whole) => invariant.check(partOf(whole)) });
+
+export const causeWithin = <Whole, Part>(cause: CauseClass<Part>, partOf: PartOf<Whole, Part>): CauseClass<Whole> => ({
+  ...cause,
+  isGone: (whole, target) => cause.isGone(partOf(whole), target),
+});
+
+export function actionWithin<Whole, Part>(action: Action<Part>, partOf: PartOf<Whole, Part>): Action<Whole> {
+  const { askFirst, ofPlaybook: _, ...rest } = action;
+  return {
+    ...rest,
+    precondition: (whole, target) => action.precondition(partOf(whole), target),
+    call: (target, whole) => action.call(target, partOf(whole)),
+    inverse: (whole, target) => action.inverse(partOf(whole), target),
+    isDone: (whole, target) => action.isDone(partOf(whole), target),
+    ...(askFirst && { askFirst: (whole: Whole, target, runs) => askFirst(partOf(whole), target, runs) }),
+  };
+}
+
+export const ruleWithin = <Whole, Part>(
+  rule: DiagnosisRule<Part>,
+  partOf: PartOf<Whole, Part>,
+): DiagnosisRule<Whole> => ({
+  ...rule,
+  suspects: (target, whole) => rule.suspects(target, partOf(whole)).map((suspect) => suspectWithin(suspect, partOf)),
+});
+
+const suspectWithin = <Whole, Part>(suspect: Suspect<Part>, partOf: PartOf<Whole, Part>): Suspect<Whole> => ({
+  ...suspect,
+  assess: (facts) => suspect.assess({ ...facts, picture: partOf(facts.picture) }),
+});

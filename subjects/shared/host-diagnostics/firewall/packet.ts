@@ -1,0 +1,108 @@
+/** The result of a test on a packet. `null` means that Medic cannot tell. */
+export type Truth = boolean | null;
+
+/** An inclusive range of addresses or ports. A value that is not known exactly is the range it must lie in. */
+export type Range = readonly [first: number, last: number];
+
+/** One TCP packet over IPv4, as one host's firewall sees it. */
+export interface Packet {
+  readonly direction: 'in' | 'out';
+  readonly stage: 'syn' | 'syn-ack' | 'data';
+  readonly source: Range;
+  readonly destination: Range;
+  readonly sourcePort: Range;
+  readonly destinationPort: Range;
+  /** The interface on which it enters or leaves; `null` if that is not known. */
+  readonly device: string | null;
+  /** True once a rule may have set a packet mark. Until then the mark is 0. */
+  readonly mayBeMarked: boolean;
+}
+
+export type Match = (packet: Packet) => Truth;
+
+export const ANY_ADDRESS: Range = [0, 2 ** 32 - 1];
+export const ANY_PORT: Range = [0, 65_535];
+
+export const UNKNOWN: Match = () => null;
+export const NEVER: Match = () => false;
+export const ALWAYS: Match = () => true;
+
+export const not =
+  (match: Match): Match =>
+  (packet) => {
+    const truth = match(packet);
+    return truth === null ? null : !truth;
+  };
+
+export const allOf =
+  (matches: readonly Match[]): Match =>
+  (packet) => {
+    let result: Truth = true;
+    for (const match of matches) {
+      const truth = match(packet);
+      if (truth === false) return false;
+      if (truth === null) result = null;
+    }
+    return result;
+  };
+
+export const anyOf = (matches: readonly Match[]): Match => not(allOf(matches.map(not)));
+
+/** Matches an address against `10.0.1.4`, `10.0.0.0/8` or `10.0.1.4-10.0.1.9`. Any other form is unknown. */
+export const matchAddress = (field: 'source' | 'destination', text: string): Match =>
+  matchRange(field, parseAddressRange(text));
+
+/** Matches a port against `20160`, `20160:20180` or `20160-20180`. A service name is unknown. */
+export function matchPort(field: 'sourcePort' | 'destinationPort', text: string): Match {
+  const [, first, last = first] = /^(\d+)(?:[:-](\d+))?$/.exec(text) ?? [];
+  return matchRange(field, first === undefined ? null : [Number(first), Number(last)]);
+}
+
+function matchRange(field: 'source' | 'destination' | 'sourcePort' | 'destinationPort', range: Range | null): Match {
+  if (range === null) return UNKNOWN;
+  return (packet) => {
+    const [first, last] = packet[field];
+    if (last < range[0] || first > range[1]) return false;
+    return first >= range[0] && last <= range[1] ? true : null;
+  };
+}
+
+/** Matches an interface name. `wildcard` at its end stands for any suffix. */
+export const matchDevice =
+  (direction: Packet['direction'], name: string, wildcard: '+' | '*'): Match =>
+  (packet) => {
+    if (packet.direction !== direction || packet.device === null) return null;
+    return name.endsWith(wildcard) ? packet.device.startsWith(name.slice(0, -1)) : packet.device === name;
+  };
+
+/** Matches one connection tracking state. Packets that a rule may have translated or untracked never get here as certain. */
+export function matchState(state: string): Match {
+  const name = state.toLowerCase();
+  if (name === 'new') return ({ stage }) => stage === 'syn';
+  if (name === 'established') return ({ stage }) => stage !== 'syn';
+  return ['related', 'invalid', 'untracked', 'dnat', 'snat'].includes(name) ? NEVER : UNKNOWN;
+}
+
+export function matchProtocol(protocol: string): Match {
+  if (['tcp', '6', 'all', '0'].includes(protocol)) return ALWAYS;
+  return /^[\w-]+$/.test(protocol) ? NEVER : UNKNOWN;
+}
+
+/** Matches a packet mark that is compared with `value`. */
+export const matchMark =
+  (value: string): Match =>
+  ({ mayBeMarked }) =>
+    mayBeMarked || Number.isNaN(Number(value)) ? null : Number(value) === 0;
+
+export function parseAddressRange(text: string): Range | null {
+  const [, base = '', bits, end] = /^([\d.]+)(?:\/(\d{1,2})|-([\d.]+))?$/.exec(text) ?? [];
+  if (!isIPv4(base) || (end !== undefined && !isIPv4(end))) return null;
+  if (end !== undefined) return [toNumber(base), toNumber(end)];
+  const size = 2 ** (32 - Number(bits ?? 32));
+  const first = Math.floor(toNumber(base) / size) * size;
+  return [first, first + size - 1];
+}
+
+const toNumber = (address: string): number => address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
+
+const isIPv4 = (text: string): boolean => /^\d{1,3}(\.\d{1,3}){3}$/.test(text);

@@ -1,0 +1,135 @@
+import { instant } from '../../../src/domain/ids.js';
+import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
+import { collect, whyNoExit } from '../../../src/host/collect.js';
+import type { Host } from '../../../src/host/host.js';
+import type { Service } from '../processes/manager.js';
+import { NFT } from './firewall/nftables.js';
+import { measureTraffic } from './measure-traffic.js';
+import { END_OF_READING, hasNft, parseNetworkReading } from './network-reading.js';
+import { LIST_QUEUES } from './queue.js';
+import { buildRoutesCommand } from './routes.js';
+import { askForStrays, askHostState, askNft, fullVolume, type HostState, hostStateIn, listIptables } from './state.js';
+import type { Connection, Member, NetworkReading } from './traffic.js';
+import { straysIn } from './volume.js';
+
+export interface StateLook {
+  readonly services: readonly Service[];
+  /** What they run, as `ps` names it. */
+  readonly programs: readonly string[];
+  readonly members: readonly Member[];
+  /** The connections that the cluster needs. */
+  readonly connections: readonly Connection[];
+  /**
+   * The commands that `sudo` has refused, by host. The caller keeps this between calls: each refusal is logged on the host, so Medic does
+   * not ask again.
+   */
+  readonly refused: Set<string>;
+  /** By their names. */
+  readonly hosts: ReadonlyMap<string, Host>;
+  readonly clock: () => number;
+  readonly timeoutMs: number;
+  readonly signal?: AbortSignal;
+}
+
+/** A node of a large Kubernetes cluster has tens of thousands of rules. */
+const MAX_BYTES = 8 * 1024 * 1024;
+const SUDO_REFUSAL = /^(sudo: (a password|a terminal)|Sorry, user |\S+ is not (in the sudoers|allowed to))/m;
+
+interface HostReading {
+  readonly state: HostState;
+  readonly network: NetworkReading;
+}
+
+/** Reads the state of each host, all at the same time, and measures traffic between members. Returns the states by host name. */
+export async function lookAtHostStates(look: StateLook): Promise<Readonly<Record<string, Reading<HostState>>>> {
+  const services = new Map(look.services.map((service) => [service.host, service]));
+  const read = await Promise.all(
+    [...services].map(async ([host, service]) => [host, await readHost(look, service)] as const),
+  );
+  const traffic = await measureTraffic({
+    members: look.members,
+    connections: orderByTrouble(look.connections, read),
+    readings: new Map(read.flatMap(([host, reading]) => (reading.known ? [[host, reading.value.network]] : []))),
+    run: async (host, command) => {
+      const answer = await run(look, host, command);
+      return answer.ok ? answer.output : null;
+    },
+    readAgain: async (host) => {
+      const service = services.get(host);
+      return service ? readCounters(look, service) : null;
+    },
+  });
+  return Object.fromEntries(
+    read.map(([host, reading]) => [
+      host,
+      reading.known ? { ...reading, value: { ...reading.value.state, traffic: traffic.get(host) } } : reading,
+    ]),
+  );
+}
+
+async function readHost(look: StateLook, service: Service): Promise<Reading<HostReading>> {
+  const { host } = service;
+  const seen = { at: instant(look.clock()), source: host };
+  const state = askHostState(withSudoIfAllowed(look, service), look.programs).command;
+  const routes = buildRoutesCommand(look.members.map(({ address }) => address));
+  const answer = await run(look, host, `${state}; ${routes}; ${LIST_QUEUES}; echo ${END_OF_READING}`);
+  if (!answer.ok) return gap(answer.failure, seen);
+  if (SUDO_REFUSAL.test(answer.output)) look.refused.add(host);
+  const network = parseNetworkReading(answer.output, await readNft(look, service, answer.output));
+  const parsed = hostStateIn(answer.output);
+  const full = fullVolume(parsed);
+  const found = full && (await run(look, host, askForStrays(host, full).command));
+  return known(
+    { state: { ...parsed, ...(found?.ok && full && { strays: straysIn(found.output, full) }) }, network },
+    seen,
+  );
+}
+
+async function readCounters(look: StateLook, service: Service): Promise<NetworkReading | null> {
+  const iptables = listIptables(withSudoIfAllowed(look, service));
+  const answer = await run(
+    look,
+    service.host,
+    `sleep 0.5; ${iptables}; ls ${NFT}; ${LIST_QUEUES}; echo ${END_OF_READING}`,
+  );
+  return answer.ok ? parseNetworkReading(answer.output, await readNft(look, service, answer.output)) : null;
+}
+
+/** Returns the nftables listing; `null` if the host has no `nft`, or if the listing failed or was cut. */
+async function readNft(look: StateLook, service: Service, output: string): Promise<string | null> {
+  const key = `${service.host} nft`;
+  if (!hasNft(output) || look.refused.has(key)) return null;
+  const answer = await run(look, service.host, `${askNft(service).command} && echo ${END_OF_READING}`);
+  if (answer.ok && SUDO_REFUSAL.test(answer.output)) look.refused.add(key);
+  return answer.ok && answer.output.trimEnd().endsWith(END_OF_READING) ? answer.output : null;
+}
+
+const withSudoIfAllowed = ({ refused }: StateLook, { host, sudo }: Service) => ({
+  host,
+  sudo: sudo && !refused.has(host),
+});
+
+type Answer = { readonly ok: true; readonly output: string } | { readonly ok: false; readonly failure: string };
+
+async function run({ hosts, timeoutMs, signal }: StateLook, name: string, command: string): Promise<Answer> {
+  const host = hosts.get(name);
+  if (!host) return { ok: false, failure: 'there is no way to this host' };
+  // One stream keeps the lines of both in order.
+  const request = { command: `exec 2>&1; ${command}`, timeoutMs, maxBytes: MAX_BYTES };
+  const { outcome, output } = await collect(host, request, signal);
+  const failure = whyNoExit(outcome);
+  return failure === null ? { ok: true, output } : { ok: false, failure };
+}
+
+/** Puts first the connections of the members that the most hosts have trouble reaching. */
+function orderByTrouble(
+  connections: readonly Connection[],
+  read: readonly (readonly [string, Reading<HostReading>])[],
+): readonly Connection[] {
+  const complaints = new Map<string, number>();
+  for (const [, reading] of read)
+    for (const { address } of (reading.known && reading.value.state.roundTrips?.worst) || [])
+      complaints.set(address, (complaints.get(address) ?? 0) + 1);
+  const trouble = ({ from, to }: Connection) => (complaints.get(from.address) ?? 0) + (complaints.get(to.address) ?? 0);
+  return [...connections].sort((a, b) => trouble(b) - trouble(a));
+}

@@ -1,0 +1,72 @@
+import type { Target } from '../../../src/domain/ids.js';
+import type { Removal, Ruleset } from './firewall/ruleset.js';
+import type { Shaper } from './queue.js';
+import type { Route } from './routes.js';
+
+/** A node of the cluster, as other nodes connect to it. */
+export interface Member {
+  readonly node: Target;
+  /** The name of its host; `null` if Medic has no access to it. */
+  readonly host: string | null;
+  readonly address: string;
+  /** The port that other members connect to. */
+  readonly port: number;
+  /** Its other ports, which only clients and monitoring use. */
+  readonly otherPorts: readonly number[];
+}
+
+/** A connection that the cluster needs in order to work. */
+export interface Connection {
+  readonly from: Member;
+  readonly to: Member;
+}
+
+/** One reading of a host's network configuration and counters. It is large, and is not stored. */
+export interface NetworkReading {
+  readonly ruleset: Ruleset;
+  /** Why the ruleset is missing or incomplete; `null` if it is complete. */
+  readonly rulesetGap: string | null;
+  /** `null` if `tc` gave no answer. */
+  readonly shapers: readonly Shaper[] | null;
+  readonly routes: ReadonlyMap<string, Route>;
+}
+
+/** A firewall rule that stops, or may stop, connections between members. */
+export interface RuleFinding {
+  readonly name: string;
+  readonly position: number;
+  /**
+   * - `blocks`: a connection attempt failed, and this rule stops it.
+   * - `suspected`: an attempt failed, and Medic cannot tell whether this rule stopped it.
+   * - `unverified`: the rule may apply, and no attempt could show whether it does.
+   */
+  readonly status: 'blocks' | 'suspected' | 'unverified';
+  readonly connections: readonly { readonly from: Target; readonly to: Target }[];
+  /** What was measured, as a sentence. */
+  readonly evidence: string;
+  /**
+   * What deleting the rule would let in: only `members`, any address on the cluster's `ports`, or `other` traffic too.
+   * A rule of the last kind is access control, which Medic never deletes.
+   */
+  readonly scope: 'members' | 'ports' | 'other';
+  readonly removal: Removal | null;
+}
+
+/** A traffic shaper, or a rule that hands packets to a program, on the way to other members. */
+export interface QueueFinding {
+  readonly name: string;
+  /** What it did to packets during the measurement; `null` if it let them pass. */
+  readonly activity: string | null;
+  readonly removal: Removal | null;
+}
+
+/** What Medic measured about one host's effect on traffic between members. Stored as part of the cluster state. */
+export interface HostTraffic {
+  readonly rules: readonly RuleFinding[];
+  /** Why `rules` may be incomplete; `null` if every rule was evaluated for every connection. */
+  readonly rulesGap: string | null;
+  /** Whether a rule may drop connections from outside the cluster, such as those of clients or of Medic. */
+  readonly mayBlockOutsiders: boolean;
+  /** `null` if the host's queues could not be read. */
+  readonly queues: readonly QueueFinding[] | null;
+}

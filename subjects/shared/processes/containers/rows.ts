@@ -1,0 +1,58 @@
+import { type CommandClass, type CommandRow, UNKNOWN_MUTATION, type Word } from '../../../../src/policy/row.js';
+import { bringsBack, stops } from '../effects.js';
+import type { Service } from '../manager.js';
+
+/**
+ * What `docker` and `podman` do to a node whose container they name, on its host, with or without `sudo -n`. Looks and anything else
+ * are left to the rows behind.
+ */
+export const containerRows = (services: () => readonly Service[]): readonly CommandRow[] => {
+  const on = (host: string | null) => services().filter((service) => host === null || service.host === host);
+  return [
+    ...ENGINES.map(
+      (program): CommandRow => ({
+        program,
+        classify: ({ words }, host) => classifyEngine(words, on(host)),
+      }),
+    ),
+    {
+      program: 'sudo',
+      classify: ({ words }, host) =>
+        words[1]?.text === '-n' && ENGINES.includes(words[2]?.text ?? '')
+          ? classifyEngine(words.slice(2), on(host))
+          : null,
+    },
+    {
+      program: 'kill',
+      classify: ({ words, carried }) => {
+        if (!carried || words.map(({ text }) => text).join(' ') !== CONTINUE) return null;
+        const service = on(carried.from).find(({ name }) => name === carried.into);
+        return service ? bringsBack(service.node) : null;
+      },
+    },
+  ];
+};
+
+/** Resumes the main process when it runs inside a container. */
+export const CONTINUE = 'kill -CONT 1';
+
+const ENGINES: readonly string[] = ['docker', 'podman'];
+
+function classifyEngine(words: readonly Word[], services: readonly Service[]): CommandClass | null {
+  if (words.some((word) => word.dynamic || word.multi)) return null;
+  const [engine, ...texts] = words.map(({ text }) => text);
+  const named = services.filter((service) => service.engine === engine && texts.includes(service.name));
+  const [service] = named;
+  if (service && texts.join('\n') === ['exec', service.name, 'sh', '-c', CONTINUE].join('\n'))
+    return bringsBack(service.node);
+  if (!service || !CHANGES.test(texts[0] ?? '')) return null;
+  const verb = texts.slice(0, -1).join(' ');
+  if (named.length === 1 && texts.at(-1) === service.name) {
+    if (/^(start|unpause)$/.test(verb)) return bringsBack(service.node);
+    if (/^(stop|restart)$/.test(verb)) return stops(service.node);
+  }
+  const nodes = named.map(({ node }) => node);
+  return { ...UNKNOWN_MUTATION, influence: { touches: nodes, takesAway: nodes, unknown: true } };
+}
+
+const CHANGES = /^(start|stop|restart|kill|pause|unpause|rm|update|rename|checkpoint|restore)$/;

@@ -1,0 +1,116 @@
+import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
+import { type Instant, instant, type Target } from '../../../src/domain/ids.js';
+import type { Argv, CommandClass } from '../../../src/policy/row.js';
+import { bringsBack, stops } from './effects.js';
+import { linesOf, type ProcessAnswer, type ProcessManager } from './manager.js';
+import type { ProcessStatus } from './status.js';
+
+/** The one host of a lab. */
+const HOST = 'lab';
+
+const onHost = (command: string): ShellCall => ({ kind: 'shell', host: HOST, command });
+
+/** The tool of a lab that Medic made. It tells of each node whose data is there, and which end was asked for. */
+export const LABCTL: ProcessManager = {
+  commands: (node) => ({
+    status: onHost(`labctl inspect ${node}`),
+    log: onHost(`labctl logs ${node} --tail 20`),
+    start: onHost(`labctl start ${node}`),
+    resume: onHost(`labctl unpause ${node}`),
+    stop: onHost(`labctl stop ${node}`),
+  }),
+  everyNode: () => [onHost('labctl ps --json')],
+  looks: () => ['labctl ps --json', 'labctl inspect NODE', 'labctl logs NODE --tail 50'],
+  read,
+  rows: [{ program: 'labctl', classify }],
+};
+
+function read({ command }: ShellCall, output: string): ProcessAnswer | null {
+  const [program, verb] = command.split(/\s+/);
+  if (program !== 'labctl') return null;
+  if (verb === 'logs') return { kind: 'log', end: { lines: linesOf(output), restarts: 0 } };
+  if (verb === 'ps') {
+    const statuses = nodesIn(parsed(output));
+    return statuses && { kind: 'statuses', statuses };
+  }
+  const [found] = verb === 'inspect' ? (nodesIn([parsed(output)]) ?? []) : [];
+  return found ? { kind: 'status', node: found[0], status: found[1] } : null;
+}
+
+/** What `labctl ps --json` lists, by the names of the nodes; `null`: it is no such list. */
+export function nodesIn(listed: unknown): ReadonlyMap<Target, ProcessStatus> | null {
+  if (!Array.isArray(listed)) return null;
+  const nodes = listed.flatMap((node: unknown) => {
+    const status = isRecord(node) ? statusIn(node) : null;
+    return status && isRecord(node) && typeof node.name === 'string' ? [[node.name, status] as const] : [];
+  });
+  return nodes.length === listed.length ? new Map(nodes) : null;
+}
+
+const STATES = ['running', 'paused', 'exited'] as const;
+
+function statusIn(node: Readonly<Record<string, unknown>>): ProcessStatus | null {
+  const state = STATES.find((one) => one === node.state);
+  const startedAt = timeIn(node.startedAt);
+  if (!state || startedAt === null || typeof node.stoppedByRequest !== 'boolean') return null;
+  return {
+    state,
+    stoppedByRequest: node.stoppedByRequest,
+    pid: numberIn(node.pid),
+    startedAt,
+    finishedAt: timeIn(node.finishedAt),
+    exitCode: numberIn(node.exitCode),
+    signal: typeof node.signal === 'string' ? node.signal : null,
+    starts: numberIn(node.starts),
+    ...(typeof node.hasData === 'boolean' ? { hasData: node.hasData } : {}),
+  };
+}
+
+const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null;
+
+const numberIn = (value: unknown): number | null => (typeof value === 'number' ? value : null);
+
+function timeIn(value: unknown): Instant | null {
+  const at = typeof value === 'string' ? Date.parse(value) : Number.NaN;
+  return Number.isNaN(at) ? null : instant(at);
+}
+
+function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return null;
+  }
+}
+
+const READ: CommandClass = { kind: 'read' };
+const NODE = /^[a-z]+-\d{1,3}$/;
+
+/** Its verbs, with exactly the arguments of its manual; an argument that is not known leaves the command unknown. */
+function classify({ words }: Argv): CommandClass | null {
+  if (words.some((word) => word.dynamic || word.multi)) return null;
+  const [verb, node = '', ...options] = words.slice(1).map((word) => word.text);
+  if (verb === 'ps') return [node, ...options].every((word) => word === '' || word === '--json') ? READ : null;
+  if (!NODE.test(node)) return null;
+  switch (verb) {
+    case 'inspect':
+      return options.every((word) => word === '--json') ? READ : null;
+    case 'logs':
+      return optionsOf(options, { '--tail': /^\d{1,5}$/, '--since': /^[\dTZ:.+-]+$/ }) ? READ : null;
+    case 'start':
+    case 'unpause':
+      return options.length === 0 ? bringsBack(node) : null;
+    case 'stop':
+      return optionsOf(options, { '--time': /^\d{1,4}$/ }) ? stops(node) : null;
+    default:
+      return null;
+  }
+}
+
+/** Pairs of an option and its value, each at most once. */
+function optionsOf(words: readonly string[], known: Readonly<Record<string, RegExp>>): boolean {
+  const names = words.filter((_, index) => index % 2 === 0);
+  if (new Set(names).size < names.length) return false;
+  return names.every((name, pair) => Object.hasOwn(known, name) && known[name]?.test(words[2 * pair + 1] ?? ''));
+}

@@ -1,0 +1,56 @@
+import type { Target } from '../../../../src/domain/ids.js';
+import { type CommandClass, type CommandRow, UNKNOWN_MUTATION, type Word } from '../../../../src/policy/row.js';
+import { bringsBack, stops } from '../effects.js';
+import type { Service } from '../manager.js';
+
+/**
+ * What `systemctl` does to a node whose unit it names, on the host of that unit, with or without `sudo -n`. Anything else
+ * of it is left to the rows behind.
+ */
+export const systemctlRows = (units: () => readonly Service[]): readonly CommandRow[] => {
+  const classify = (words: readonly Word[], host: string | null) => classifySystemctl(words, unitsOn(units(), host));
+  return [
+    { program: 'systemctl', classify: ({ words }, host) => classify(words, host) },
+    {
+      program: 'sudo',
+      classify: ({ words }, host) =>
+        words[1]?.text === '-n' && words[2]?.text === 'systemctl' && words[3]?.text !== '--user'
+          ? classify(words.slice(2), host)
+          : null,
+    },
+  ];
+};
+
+/** A carrier (`ssh`) may lead to any host. */
+const unitsOn = (units: readonly Service[], host: string | null): readonly Service[] =>
+  host === null ? units : units.filter((unit) => unit.host === host);
+
+function classifySystemctl(words: readonly Word[], units: readonly Service[]): CommandClass | null {
+  if (words.some((word) => word.dynamic || word.multi)) return null;
+  const isOfUser = words[1]?.text === '--user';
+  const texts = words.slice(isOfUser ? 2 : 1).map(({ text }) => text);
+  const named = units.filter(({ name }) => texts.some((text) => names(text, name)));
+  const [unit, second] = named;
+  if (!unit || texts.some((text) => READS.test(text))) return null;
+  const isAsked = isOfUser === (unit.systemd === 'user');
+  const isOne = isAsked && second === undefined && names(texts.at(-1) ?? '', unit.name);
+  const verb = texts.slice(0, isOne ? -1 : 1).join(' ');
+  if (isOne && /^(start|kill --signal=CONT)$/.test(verb)) return bringsBack(unit.node);
+  if (isOne && /^(stop|restart)$/.test(verb)) return stops(unit.node);
+  return alsoActsOn(
+    named.map(({ node }) => node),
+    verb,
+  );
+}
+
+const READS = /^(status|show|cat|is-[a-z]+|list-[a-z-]+)$/;
+
+/** As systemctl takes it: patterns match, and a slice or a target may hold any unit. */
+const names = (text: string, unit: string): boolean =>
+  text.replace(/\.service$/, '') === unit || /[*?[]|\.(slice|target)$/.test(text);
+
+/** Several units, or a verb that is not known here: these nodes at least. */
+function alsoActsOn(nodes: readonly Target[], verb: string): CommandClass {
+  const influence = { touches: nodes, takesAway: verb === 'start' ? [] : nodes, unknown: true } as const;
+  return { ...UNKNOWN_MUTATION, influence };
+}

@@ -1,0 +1,59 @@
+import type { Target } from '../../../src/domain/ids.js';
+import { isUnavailable, type Reading } from '../../../src/domain/monitor/reading.js';
+import type { Broken, Check, Severity } from '../../../src/domain/monitor/violation.js';
+
+/** What one target says to an invariant. */
+export type Finding =
+  | { readonly kind: 'holds' }
+  | { readonly kind: 'unknown'; readonly late?: true; readonly unavailable?: true }
+  | { readonly kind: 'broken'; readonly severity: Severity; readonly message: string };
+
+export const HOLDS: Finding = { kind: 'holds' };
+export const UNKNOWN: Finding = { kind: 'unknown' };
+/** It takes too long, and this machine is too busy to blame anybody else. */
+export const LATE: Finding = { kind: 'unknown', late: true };
+/** Returns the finding for a check that lacks this fact. */
+export const unknownWithout = (fact: Reading<unknown>): Finding =>
+  isUnavailable(fact) ? { kind: 'unknown', unavailable: true } : UNKNOWN;
+export const broken = (severity: Severity, message: string): Finding => ({ kind: 'broken', severity, message });
+
+/** One finding about the whole, or about the declared target. */
+export function checkOf(invariant: string, target: Target | null, finding: Finding): Check {
+  const known = finding.kind !== 'unknown';
+  const broken = finding.kind === 'broken' ? [brokenOf(target, finding)] : [];
+  return { invariant, known, broken, ...whyUnknown([finding]) };
+}
+
+/** The same check, resting on answers that a look may remember: it is as old as the oldest of them. */
+export function asOld(check: Check, ...facts: readonly (Reading<unknown> | undefined)[]): Check {
+  const [oldest] = facts.flatMap((fact) => (fact?.known ? [fact.observedAt] : [])).sort();
+  return oldest === undefined ? check : { ...check, asOf: oldest };
+}
+
+/** One finding per target. Known as soon as one of them could be judged; the others are named. */
+export function checkEach<T extends { readonly name: Target }>(
+  invariant: string,
+  targets: readonly T[],
+  judge: (target: T) => Finding,
+): Check {
+  const findings = targets.map((target) => ({ target: target.name, finding: judge(target) }));
+  const unjudged = findings.flatMap(({ target, finding }) => (finding.kind === 'unknown' ? [target] : []));
+  return {
+    invariant,
+    known: unjudged.length < findings.length,
+    broken: findings.flatMap(({ target, finding }) => (finding.kind === 'broken' ? [brokenOf(target, finding)] : [])),
+    ...(unjudged.length > 0 ? { unjudged } : {}),
+    ...whyUnknown(findings.map(({ finding }) => finding)),
+  };
+}
+
+function whyUnknown(findings: readonly Finding[]): Pick<Check, 'late' | 'unavailable'> {
+  const unknown = findings.filter((finding) => finding.kind === 'unknown');
+  if (unknown.length === 0) return {};
+  if (unknown.every(({ unavailable }) => unavailable)) return { unavailable: true };
+  return unknown.every(({ late, unavailable }) => late || unavailable) ? { late: true } : {};
+}
+
+function brokenOf(target: Target | null, { severity, message }: Extract<Finding, { kind: 'broken' }>): Broken {
+  return { target, severity, message };
+}

@@ -1,0 +1,28 @@
+import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
+import type { Target } from '../../../src/domain/ids.js';
+import { isUnavailable, type Reading } from '../../../src/domain/monitor/reading.js';
+import type { MissingSource } from '../../../src/subject/protocol.js';
+
+/** Returns one entry if any of the readings from this source is missing, and none otherwise. */
+export function missingSource(
+  name: string,
+  ...readings: readonly (Reading<unknown> | null | undefined)[]
+): MissingSource[] {
+  const gaps = readings.flatMap((reading) => (reading && !reading.known ? [reading] : []));
+  const gap = gaps.find((one) => !isUnavailable(one)) ?? gaps[0];
+  return gap ? [{ name, reason: gap.reason.replace(NOT_AVAILABLE, ''), unavailable: isUnavailable(gap) }] : [];
+}
+
+const MAX_NAMED_NODES = 3;
+
+/** Like `missingSource`, for a source that every node has. The entry names the nodes that lack it. */
+export function missingOnNodes<Node extends { readonly name: Target }>(
+  source: string,
+  nodes: readonly Node[],
+  readingOf: (node: Node) => Reading<unknown>,
+): MissingSource[] {
+  const missing = nodes.filter((node) => !readingOf(node).known);
+  const names =
+    missing.length > MAX_NAMED_NODES ? `${missing.length} nodes` : missing.map(({ name }) => name).join(', ');
+  return missingSource(`${source} of ${names}`, ...missing.map(readingOf));
+}

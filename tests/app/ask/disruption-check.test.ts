@@ -1,0 +1,67 @@
+import { describe, expect, it } from '@jest/globals';
+import { checkDisruption } from '../../../app/ask/disruption-check.js';
+import { classifyQuestion } from '../../../app/ask/question-intent.js';
+import type { Subject } from '../../../src/subject/protocol.js';
+import { REDIS } from '../../../subjects/redis/subject.js';
+import type { TikvPicture } from '../../../subjects/tikv/picture.js';
+import { TIKV } from '../../../subjects/tikv/subject.js';
+import { dead, picture as redis, server } from '../../subjects/redis/pictures.js';
+import { healthy, justKilled, pdUnreadable } from '../../subjects/tikv/pictures.js';
+
+const check = <P extends { at: string }>(text: string, subject: Subject<P>, picture: P) =>
+  checkDisruption(text, { subject, picture, now: picture.at, maxPictureAgeMs: 15_000 });
+
+/** `tikv-1` and `pd-1` share the host `kv-1`, and so on. */
+const ON_HOSTS: Subject<TikvPicture> = { ...TIKV, parametersOf: (_, node) => ({ host: `kv-${node.at(-1)}` }) };
+
+describe('the intent of a question', () => {
+  it.each([
+    ['is it safe to restart tikv-1?', 'disruption'],
+    ['Can I take tikv-1 down?', 'disruption'],
+    ['what happens if pd-0 goes down', 'disruption'],
+    ['is restarting tikv-1 ok?', 'disruption'],
+    ['Is tikv-1 safe to upgrade', 'disruption'],
+    ['can tikv-1 be stopped?', 'disruption'],
+    ['why did tikv-1 restart?', 'health'],
+    ['is tikv-1 stopped?', 'health'],
+    ['is tikv-1 down?', 'health'],
+    ['tikv-1', 'health'],
+    ['Which store has the most leaders?', 'other'],
+    ['how many regions are on tikv-1?', 'other'],
+    ['who is the PD leader?', 'other'],
+  ])('"%s" is %s', (text, intent) => expect(classifyQuestion(text)).toBe(intent));
+});
+
+describe('the quorum check for a question', () => {
+  it.each([
+    ['restart TiKV 1?', 'safe', ['tikv-1']],
+    ['can I stop pd-0 for 10 minutes?', 'safe', ['pd-0']],
+    ['stop pd-0 and pd-1', 'unsafe', ['pd-0', 'pd-1']],
+    ['stop tikv-0, tikv-1', 'unsafe', ['tikv-0', 'tikv-1']],
+    ['stop tikv-0 along with tikv-1', 'unsafe', ['tikv-0', 'tikv-1']],
+    ['upgrade tikv-0 and tikv-1 one at a time', 'safe', ['tikv-0', 'tikv-1']],
+    ['take down kv-1', 'safe', ['tikv-1', 'pd-1']],
+    ['reboot tikv-1', 'safe', ['tikv-1', 'pd-1']],
+    ['reboot kv-0 and kv-1', 'unsafe', ['tikv-0', 'tikv-1', 'pd-0', 'pd-1']],
+    ['restart tikv-1 and tikv-9', 'unknown', []],
+    ['restart tikv-1 and 2', 'unknown', []],
+    ['restart pd-1 and the leader', 'unknown', []],
+    ['restart the cluster', 'unknown', []],
+  ])('on a healthy cluster, "%s" is %s', (text, verdict, nodes) => {
+    expect(check(text, ON_HOSTS, healthy())).toMatchObject({ verdict, nodes });
+  });
+
+  it('allows only the dead store to be restarted while it is dead', () => {
+    expect(check('restart tikv-2', TIKV, justKilled()).verdict).toBe('safe');
+    expect(check('restart tikv-1 while tikv-2 is down', TIKV, justKilled())).toMatchObject({ verdict: 'unsafe' });
+  });
+
+  it('is not safe when PD cannot be read', () => {
+    expect(check('restart tikv-1', TIKV, pdUnreadable()).verdict).not.toBe('safe');
+  });
+
+  it('refuses to stop the last live copy of Redis data', () => {
+    expect(check('stop redis-1', REDIS, redis([server('redis-0'), server('redis-1')])).verdict).toBe('safe');
+    expect(check('stop redis-0', REDIS, redis([server('redis-0'), dead('redis-1', 30)])).verdict).toBe('unsafe');
+  });
+});

@@ -1,0 +1,27 @@
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, it } from '@jest/globals';
+import { withInquiry } from '../../../app/ask/inquiry.js';
+
+const folder = mkdtempSync(join(tmpdir(), 'medic-asked-'));
+const { pid: dead } = spawnSync('true');
+const [killed, living] = [`medic-inquiry-${dead}-a`, `medic-inquiry-${process.ppid}-b`];
+const made = [folder, ...[killed, living].map((name) => join(tmpdir(), name))];
+afterAll(() => {
+  for (const one of made) rmSync(one, { recursive: true, force: true });
+});
+
+it('leaves nothing behind, and removes what a killed one left', async () => {
+  const configFile = join(folder, 'medic.yaml');
+  const redis = '{ name: prod, type: redis, environment: practice, redis: { endpoints: [redis://127.0.0.1:1] } }';
+  writeFileSync(configFile, `version: 1\nsubjects: [${redis}]\n`);
+  for (const name of [killed, living]) mkdirSync(join(tmpdir(), name));
+  const own = `medic-inquiry-${process.pid}-`;
+  const copies = () => readdirSync(tmpdir()).filter((name) => [killed, living].includes(name) || name.startsWith(own));
+  const during = await withInquiry({ home: join(folder, 'home'), configFile, warn: () => {} }, async () => copies());
+  expect(during).toHaveLength(2);
+  expect(during).toEqual(expect.arrayContaining([living, expect.stringContaining(own)]));
+  expect(copies()).toEqual([living]);
+});

@@ -1,0 +1,177 @@
+import { describe, expect, it } from '@jest/globals';
+import type { Room } from '../../../activities/room.js';
+import type { Inquiry } from '../../../app/ask/inquiry.js';
+import { answerQuestion } from '../../../app/ask/question.js';
+import { supposed, targetIn } from '../../../app/ask/supposed.js';
+import { answerSections } from '../../../app/cli/answer-sections.js';
+import type { Thought } from '../../../src/domain/diagnosis/next-step.js';
+import type { Call } from '../../../src/domain/diagnosis/query.js';
+import { evidenceId, ticketId } from '../../../src/domain/ids.js';
+import { describeEvidence } from '../../../src/evidence/describe.js';
+import { createOverlayStore } from '../../../src/evidence/overlay-store.js';
+import { createRulesReasoner } from '../../../src/reasoner/rules.js';
+import type { RedisPicture } from '../../../subjects/redis/picture.js';
+import { REDIS } from '../../../subjects/redis/subject.js';
+import type { TikvPicture } from '../../../subjects/tikv/picture.js';
+import { TIKV } from '../../../subjects/tikv/subject.js';
+import { AT, fact, healthy, justKilled, secondsAgo } from '../../subjects/tikv/pictures.js';
+import { answerTo } from '../../subjects/tikv/recorded-ticket.js';
+import { firstAttempt } from '../../support/first-attempt.js';
+
+/** A cluster that stays as it is; the rules are the real ones unless somebody else thinks. */
+function inquiryInto(picture: TikvPicture, think?: Inquiry['think'], isFrozen = false): Inquiry {
+  const store = createOverlayStore({});
+  const hashes = new Map<string, string>();
+  let asked = 0;
+  const room = { subject: TIKV, watch: { sampleMs: 1 } } as unknown as Room;
+  const add = async (call: Call | null, { exit, body, failure }: ReturnType<typeof answerTo>) => {
+    const id = evidenceId(++asked);
+    const isGood = exit === 0 || exit === 200;
+    const says = call && isGood ? TIKV.describeAnswer?.(call, body) : null;
+    const seen = { id, at: new Date().toISOString(), host: 'lab', call, exit, durationMs: 1, body };
+    const found = await describeEvidence(
+      { ...seen, ...(says ? { says } : {}), ...(failure ? { failure } : {}) },
+      { store, known: [] },
+    );
+    hashes.set(id, found.sha256);
+    return found;
+  };
+  const body = async (id: string) => store.get(hashes.get(id) ?? '');
+  const rules = createRulesReasoner(TIKV);
+  return {
+    rooms: new Map([['tikv', room]]),
+    evidence: store,
+    look: (_, call) => add(call, answerTo(call, picture)),
+    async lookAtPicture() {
+      const evidence = await add(null, { exit: 0, body: JSON.stringify(picture) });
+      return {
+        run: 'r',
+        evidence: isFrozen ? { ...evidence, at: AT } : evidence,
+        lines: TIKV.summary(picture),
+        broken: [],
+        unknown: [],
+        expected: [],
+      };
+    },
+    think: think ?? ((digest) => rules.reason(digest, { body, attempt: firstAttempt() })),
+  };
+}
+
+async function told(text: string, picture: TikvPicture, think?: Inquiry['think']) {
+  const answer = await answerQuestion(inquiryInto(picture, think), { subject: 'tikv', text, by: 'ana' });
+  return Object.fromEntries(answerSections(answer, { tickets: [], home: '.medic' }));
+}
+
+describe('a question', () => {
+  it('about a member that is broken is answered with the cause, the queries behind it, and what a ticket would do', async () => {
+    const answer = await told('What happened to TiKV-2?', justKilled());
+    expect(answer.answer).toEqual([
+      expect.stringMatching(/^process-dead\/tikv-2 \(0\.95\): the host shows tikv-2 exited 137/),
+    ]);
+    expect(answer.repair).toEqual(['start the store tikv-2. A ticket proposes it; a question changes nothing']);
+    expect(answer.queries).toContainEqual(
+      expect.stringMatching(/^e\d+ lab\$ labctl inspect tikv-2 -> tikv-2 exited 137, died$/),
+    );
+    expect(answer.broken).toContainEqual(expect.stringContaining('tikv-2 does not answer'));
+  });
+
+  it('about one that no check finds broken is looked into all the same', async () => {
+    const answer = await told('why is tikv-2 slow?', healthy());
+    expect(answer.answer).toEqual(['nothing is wrong that Medic can see with tikv-2']);
+    expect(answer.broken).toEqual(['nothing that Medic checks of tikv-2']);
+    expect(answer['ruled out']?.[0]).toContain('disk-slow/tikv-2');
+
+    const rise = {
+      kind: 'store',
+      reporter: 'tikv-2',
+      about: 'tikv-2',
+      from: 1,
+      to: 80,
+      since: secondsAgo(60),
+      fellAt: null,
+    } as const;
+    const slow = healthy({ trends: { ...healthy().vitals.trends, rises: fact([rise]) } });
+    const possible = (await told('why is tikv-2 slow?', slow)).possible;
+    expect(possible).toContainEqual(
+      expect.stringMatching(/^disk-slow\/tikv-2: slow_score of tikv-2 rose from 1 to 80 while/),
+    );
+  });
+
+  it('about the whole service says what is broken of it', async () => {
+    expect(await told('is everything all right?', healthy())).toEqual({
+      answer: ['nothing is wrong that Medic can see'],
+      state: ['4 of 4 stores Up, PD ok'],
+      broken: ['nothing that Medic checks'],
+    });
+  });
+
+  it('is answered in the words of a model that was asked', async () => {
+    const thought = { reasoner: 'claude', hypotheses: [], usage: { usd: 0.01 } } as unknown as Thought;
+    const asked: string[] = [];
+    const think: Inquiry['think'] = async ({ hints }) => {
+      asked.push(hints[0]?.text ?? '');
+      return { ...thought, nextStep: { kind: 'escalate', why: 'A backup runs on its host.' } };
+    };
+    expect((await told('why is tikv-2 slow?', healthy(), think)).answer).toEqual(['A backup runs on its host.']);
+    expect(asked).toEqual([expect.stringMatching(/^why is tikv-2 slow\? \(This is a question\./)]);
+  });
+});
+
+describe('a question about restarting a node while another store is dead', () => {
+  const ticket = { ticket: ticketId('tikv', 2), phase: 'escalated', symptom: 'tikv-2 is dead', openedAt: AT };
+  const tickets = [{ ...ticket, belief: null, waitsFor: 'a person', pending: null }];
+  const careless: Inquiry['think'] = async () =>
+    ({
+      reasoner: 'claude',
+      hypotheses: [],
+      usage: { usd: 0 },
+      nextStep: { kind: 'escalate', why: 'Go ahead.' },
+    }) as unknown as Thought;
+
+  it.each([
+    ['the rules', undefined],
+    ['a model that says yes', careless],
+  ])('gets the verdict of the quorum check and the open tickets, with %s', async (_, think) => {
+    const question = { subject: 'tikv', text: 'is it safe to restart tikv-1?', by: 'ana' };
+    const answer = await answerQuestion(inquiryInto(justKilled(), think, true), question);
+    expect(answer.quorum).toMatchObject({ verdict: 'unsafe', nodes: ['tikv-1'] });
+    expect(answerSections(answer, { tickets, home: '.medic' }).slice(0, 3)).toMatchObject([
+      ['answer', [expect.stringMatching(/^No, .*tikv-2/)]],
+      [think ? 'model' : 'diagnosis', expect.anything()],
+      ['tickets', [expect.stringContaining('tikv/2')]],
+    ]);
+  });
+});
+
+it('says so when the rules did not understand a question', async () => {
+  const answer = await told('Which store has the most leaders?', justKilled());
+  expect(answer.answer?.[0]).toContain('did not understand');
+});
+
+it('names faults of other nodes in the answer about a healthy one', async () => {
+  expect((await told('is tikv-1 ok?', justKilled())).elsewhere).toContainEqual(expect.stringContaining('tikv-2'));
+});
+
+it('members are known in any case of letters, and what is asked about them by its words', () => {
+  const named = (text: string) => targetIn(text, TIKV, healthy());
+  expect(['Is TIKV-1 ok?', 'restart of pd-0.', 'and tikv-11?', ''].map(named)).toEqual(['tikv-1', 'pd-0', null, null]);
+  const trouble = (text: string, target = 'tikv-2') =>
+    supposed(TIKV, { target, text, picture: healthy() })[0]?.invariant;
+  expect(trouble('why is tikv-2 slow?')).toBe('store-reachable');
+  expect(trouble('Is tikv-2 full?')).toBe('store-has-space');
+  expect(trouble('what is with pd-0', 'pd-0')).toBe('pd-members');
+  const picture = {} as RedisPicture;
+  expect(supposed(REDIS, { target: 'r-1', text: 'r-1 is slow', picture })[0]?.invariant).toBe('answers-quick');
+});
+
+it.each([
+  [TIKV, ['store-reachable', 'store-has-space', 'pd-members']],
+  [REDIS, REDIS.doubts?.({} as RedisPicture, 'r-1').map(({ invariant }) => invariant) ?? []],
+])('each doubt is a check that a rule looks into', ({ invariants, rules }, names) => {
+  const about = { fingerprint: 'f', target: 'm-1', severity: 'high', message: '', since: '' } as const;
+  const followed = names.filter((invariant) =>
+    rules.some(({ matches }) => matches([{ invariant, ...about }]) === 'm-1'),
+  );
+  expect(followed).toEqual(names);
+  expect(invariants.map(({ name }) => name)).toEqual(expect.arrayContaining([...names]));
+});

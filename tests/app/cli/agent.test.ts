@@ -1,0 +1,83 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from '@jest/globals';
+import { listAgents, runAgent } from '../../../app/cli/agent.js';
+import { explainRoute } from '../../../app/cli/route.js';
+import { paper } from './paper.js';
+
+const home = mkdtempSync(join(tmpdir(), 'medic-agent-'));
+afterAll(() => rmSync(home, { recursive: true }));
+
+const given = (agent: string, name: string) => `tests/fixtures/agents/${agent}/${name}`;
+const run = async (agent: string, ...input: string[]) => {
+  const { screen, out, err } = paper();
+  const code = await runAgent(agent, { input, home, by: 'ana' }, screen);
+  return { code, out: out().join('\n'), err: err().join('\n') };
+};
+
+describe('medic agent', () => {
+  it('examines files at once where no Medic runs, and says that it is not kept', async () => {
+    const { code, out, err } = await run('ci-health', given('ci-health', 'surefire-broken'));
+    expect(code).toBe(3);
+    expect(out).toMatch(
+      /^ci-health {2}broken: 1 test fails in each of the last runs\nbroken {4}shop.CartTest.countsItems\n/,
+    );
+    expect(err).toMatch(/^not kept, as no Medic runs on .*: with `.*up --home .*` it becomes a ticket/);
+  });
+
+  it('ends with 0 when there is nothing to do', async () => {
+    expect(await run('ci-health', given('ci-health', 'healthy'))).toMatchObject({ code: 0 });
+  });
+
+  it.each([
+    ['foo', 'there is no agent foo; there are ci-health, cost-monitoring, '],
+    ['on-call-triage', 'on-call-triage examines services, in tickets'],
+  ])('refuses %s with what there is instead', async (agent, words) => {
+    await expect(run(agent, given('ci-health', 'healthy'))).rejects.toMatchObject({
+      code: 'MEDIC_USAGE',
+      message: expect.stringContaining(words),
+    });
+  });
+
+  it('names a path that cannot be read', async () => {
+    await expect(run('ci-health', 'no-such-file.xml')).rejects.toMatchObject({
+      code: 'MEDIC_USAGE',
+      message: expect.stringMatching(/^`--input no-such-file.xml` cannot be read: ENOENT/),
+    });
+  });
+
+  it('lists all five with what is routed to them', async () => {
+    const { screen, out } = paper();
+    expect(await listAgents({}, screen)).toBe(0);
+    const names = out().map((line) => line.split('\t')[0]);
+    expect(names).toEqual([
+      'ci-health',
+      'cost-monitoring',
+      'dependency-triage',
+      'deploy-verification',
+      'on-call-triage',
+    ]);
+  });
+});
+
+describe('medic route --explain', () => {
+  it('tells where files would go, and ends with 3 where a person has to decide', async () => {
+    const { screen, out } = paper();
+    const files = [
+      given('webhooks', 'github-run-failed.json'),
+      given('webhooks', 'github-run-passed.json'),
+      given('webhooks', 'alertmanager.json'),
+      given('ci-health', 'odd-wrong-files/notes.txt'),
+    ];
+    expect(await explainRoute(files, {}, screen)).toBe(3);
+    expect(out().map((line) => line.split('\t').slice(0, 3))).toEqual([
+      ['github-run-failed.json', 'github workflow_run', 'ci-health'],
+      ['github-run-passed.json', '-', 'nobody'],
+      // Two of its three alerts have one name.
+      ['alertmanager.json', 'alertmanager TiKV_server_is_down', 'on-call-triage'],
+      ['alertmanager.json', 'alertmanager CloudCostsRose', 'on-call-triage'],
+      ['notes.txt', 'file unknown', 'a person'],
+    ]);
+  });
+});

@@ -1,0 +1,95 @@
+import { describe, expect, it } from '@jest/globals';
+import { runCommandLine } from '../../../app/cli/command-line.js';
+import { forgetEmpty } from '../../../app/cli/empty-variables.js';
+import { createProgram } from '../../../app/cli/program.js';
+import { typedCommand } from '../../../app/cli/typed-command.js';
+import { type Paper, paper } from './paper.js';
+
+const run = (...argv: string[]) => runOn(paper(), argv);
+
+async function runOn({ screen, out, err }: Paper, argv: readonly string[]) {
+  const code = await runCommandLine(argv, screen);
+  return { code, out: out(), err: err() };
+}
+
+describe('the command line', () => {
+  it.each([
+    [['tikets'], "unknown command 'tikets'. Did you mean tickets?", './medic --help'],
+    [['chaos', 'injct'], "unknown command 'injct'. Did you mean inject?", './medic chaos --help'],
+    [['demo', '--falt', 'x'], "unknown option '--falt'. Did you mean --fault?", './medic demo --help'],
+    [['--bogus'], "unknown option '--bogus'.", './medic --help'],
+    [['watch'], "missing required argument 'ticket'.", './medic watch --help'],
+    [['approve', '7'], 'approve needs --reason where nobody can be asked.', './medic approve --help'],
+    [['amend', '7'], "required option '--reason <text>' not specified.", './medic amend --help'],
+    [['help', 'bogus'], "unknown command 'bogus'.", './medic --help'],
+    [
+      ['demo', '--profile', 'slow'],
+      "option '--profile <name>' argument 'slow' is invalid. Allowed choices are fast, real.",
+      './medic demo --help',
+    ],
+    [
+      ['up', '--stores', '2'],
+      "option '--stores <n>' argument '2' is invalid. Need a whole number from 3 to 6.",
+      './medic up --help',
+    ],
+    [
+      ['up', '--ui-port', ' '],
+      "option '--ui-port <port>' argument ' ' is invalid. Need a whole number from 1 to 65535.",
+      './medic up --help',
+    ],
+  ])('%j is refused with 2 and one line: what is wrong and where to look', async (argv, words, help) => {
+    expect(await run(...argv)).toEqual({ code: 2, out: [], err: [`MEDIC_USAGE  ${words} See \`${help}\`.`] });
+  });
+
+  it('wraps an error on a terminal, and begins a line with what to do next', async () => {
+    const { err } = await runOn(paper({ columns: 60 }), ['chaos', 'inject', 'node_kil']);
+    expect(err).toEqual([
+      'MEDIC_CHAOS_UNKNOWN_FAULT  there is no fault node_kil. Did',
+      '  you mean node_kill?',
+      '  List them with `./medic chaos list`.',
+    ]);
+  });
+
+  it.each([
+    [['chaos', 'inject', 'node_kil'], 'List them with `./medic chaos list --home /x`.'],
+    [['chaos', 'inject'], 'See `./medic chaos inject --help`.'],
+  ])('%j tells the next command as it has to be typed for its home', async (argv, next) => {
+    const { err } = await run(...argv, '--home', '/x');
+    expect(err).toEqual([expect.stringContaining(next)]);
+  });
+
+  it('quotes what it tells to type, and names the medic.yaml that was asked for', async () => {
+    const { err } = await run('chaos', 'inject', 'node_kil', '--home', "/my files/it's");
+    expect(err[0]).toContain("`./medic chaos list --home '/my files/it'\\''s'`");
+    expect(typedCommand('doctor', { home: '.medic', config: 'a b.yaml' })).toBe("./medic doctor --config 'a b.yaml'");
+  });
+
+  it('takes an empty variable for none', () => {
+    const env = { MEDIC_HOME: '', TEMPORAL_ADDRESS: ' ', MEDIC_CONFIG: 'x', TZ: '' };
+    forgetEmpty(env);
+    expect(env).toEqual({ MEDIC_CONFIG: 'x', TZ: '' });
+  });
+
+  it.each([[[]], [['--help']], [['help']]])('%j is help on stdout, and no failure', async (argv) => {
+    const { code, out, err } = await run(...argv);
+    expect([code, err]).toEqual([0, []]);
+    expect(out[0]).toBe('Usage: medic [options] [command]');
+  });
+
+  it('names every verb in its help, and every verb of a verb', async () => {
+    const { out } = await run();
+    const page = out.join('\n');
+    const program = createProgram({ screen: paper().screen, done: () => {} });
+    const commands = program.createHelp().visibleCommands(program);
+    expect(commands).toHaveLength(46);
+    for (const verb of commands) {
+      expect(page).toMatch(new RegExp(`\n  ${verb.name()}[ |]`));
+      for (const inner of verb.commands) expect(verb.description()).toContain(inner.name());
+    }
+  });
+
+  it.each([[['lab']], [['help', 'lab']], [['lab', '--help']]])('%j is the help of that verb', async (argv) => {
+    const { code, out } = await run(...argv);
+    expect([code, out[0]]).toEqual([0, 'Usage: medic lab [options] [command]']);
+  });
+});

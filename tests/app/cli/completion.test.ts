@@ -1,0 +1,86 @@
+import { execFileSync } from 'node:child_process';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, it } from '@jest/globals';
+import { createArchive } from '../../../src/evidence/archive.js';
+import { packageRoot } from '../../../src/util/package-root.js';
+import { archivedKill } from '../../support/killed-store.js';
+import { temporaryFolder } from '../instance/process/temporary.js';
+import { verbs } from './verbs.js';
+
+const typed = verbs(['completion-script', 'complete']);
+const HISTORY = join(packageRoot(), 'tests', 'histories', 'worker-killed-while-investigating.json');
+
+/** Values that the shell is offered at the end of these words. */
+async function offered(...words: string[]): Promise<string[]> {
+  const { code, out, err } = await typed('complete', '--', ...words);
+  expect([code, err]).toEqual([0, []]);
+  return out.map((line) => line.split('\t')[0] ?? '');
+}
+
+describe('what is completed', () => {
+  let home = '';
+  beforeAll(async () => {
+    home = temporaryFolder();
+    await createArchive({ home }).save(archivedKill({ history: readFileSync(HISTORY, 'utf8') }));
+  });
+
+  it('are verbs, and verbs of a verb', async () => {
+    expect(await offered('sta')).toEqual(['status']);
+    expect((await offered('lab', '')).sort()).toEqual(['down', 'help', 'status', 'up']);
+    expect(await offered('')).not.toContain('complete');
+  });
+
+  it('are options and their values', async () => {
+    expect(await offered('up', '--pro')).toEqual(['--profile']);
+    expect(await offered('up', '--profile', '')).toEqual(['fast', 'real']);
+    expect(await offered('completion', '')).toEqual(['bash', 'zsh', 'fish']);
+  });
+
+  it('are tickets of the home that is named', async () => {
+    expect(await offered('show', '--home', home, '')).toEqual(['tikv/7']);
+    expect(await offered('show', '--home', temporaryFolder(), '')).toEqual([]);
+  });
+
+  it('are faults', async () => {
+    expect(await offered('chaos', 'inject', 'node_k')).toEqual(['node_kill']);
+    expect(await offered('demo', '--fault', 'two_p')).toEqual(['two_pds_down']);
+    expect(await offered('demo', '--fault=two_p')).toEqual(['--fault=two_pds_down']);
+  });
+
+  it('are files where a file is wanted, which the shell knows itself', async () => {
+    expect(await offered('up', '--config', '')).toEqual([':files']);
+    expect(await offered('import', '')).toEqual([':files']);
+    expect(await offered('replay', '--home', home, './his')).toEqual([':files']);
+    expect(await offered('show', '--home', home, 'x')).toEqual([]);
+  });
+});
+
+describe('the script for', () => {
+  it('bash completes in it, and runs nothing that was typed', async () => {
+    const { out } = await typed('completion', 'bash');
+    const folder = temporaryFolder();
+    const file = join(folder, 'medic.bash');
+    writeFileSync(file, out.join('\n'));
+    const session = `
+      source ${file}; source ${file}
+      tab() { COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _medic; echo "\${COMPREPLY[*]}"; }
+      tab medic sta
+      tab medic demo --fault = two_p
+      tab medic hint 7 '$(touch ${folder}/ran)' ''`;
+    const said = execFileSync('bash', ['--norc', '-c', session], { encoding: 'utf8' });
+    expect(said).toBe('status\ntwo_pds_down\n\n');
+    expect(existsSync(join(folder, 'ran'))).toBe(false);
+  }, 60_000);
+
+  it.each(['zsh', 'fish'])('%s asks this Medic', async (shell) => {
+    const { code, out } = await typed('completion', shell);
+    expect(code).toBe(0);
+    expect(out.join('\n')).toContain(`${join(packageRoot(), 'medic')} complete -- `);
+  });
+
+  it('another shell is refused with those that there are', async () => {
+    const { code, err } = await typed('completion', 'tcsh');
+    expect([code, err.join(' ')]).toEqual([2, expect.stringContaining('Allowed choices are bash, zsh, fish')]);
+  });
+});

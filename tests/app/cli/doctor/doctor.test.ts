@@ -1,0 +1,90 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from '@jest/globals';
+import { withHome } from '../../../src/evidence/home.js';
+import { refusingServer } from '../../../support/http-server.js';
+import { startRecordedPd } from '../../../support/recorded-pd.js';
+import { verbs } from '../verbs.js';
+
+const run = verbs(['doctor']);
+
+/** What it says of each check, and its exit code. */
+async function examine(home: string, ...argv: string[]) {
+  const { code, out } = await run('doctor', '--json', '--home', join(home, 'home'), ...argv);
+  const { value } = JSON.parse(out.join('\n')) as { value: { check: string; state: string; seen: string }[] };
+  return { code, found: Object.fromEntries(value.map(({ check, ...rest }) => [check, rest])) };
+}
+
+const medic = (endpoint: string, more = '') => `version: 1
+anonymous: { approve: [reversible] }
+subjects:
+  - name: east
+    type: tikv
+    environment: production
+    autonomy: playbooks
+    policy: east.yaml
+    pd: { endpoints: ["${endpoint}"]${more} }
+`;
+
+const POLICY = 'version: 1\nenvironment: production\nautonomy: playbooks\npreApproved: []\n';
+
+describe('medic doctor', () => {
+  it('says when no cluster is configured, which is no mistake', () =>
+    withHome(async (home) => {
+      const path = join(home, 'medic.yaml');
+      writeFileSync(path, 'version: 1\n');
+      expect((await examine(home, '--config', path)).found.subjects).toEqual({
+        state: 'absent',
+        seen: `${path} names no cluster: \`up\` cares for a lab. Begin with \`./medic init\``,
+      });
+    }));
+
+  it('reads the policies that medic.yaml names', () =>
+    withHome(async (home) => {
+      const path = join(home, 'medic.yaml');
+      writeFileSync(path, medic('http://127.0.0.1:1'));
+      const missing = await examine(home, '--offline', '--config', path);
+      expect([missing.code, missing.found['medic.yaml']?.state]).toEqual([3, 'fix']);
+      expect(missing.found['medic.yaml']?.seen).toContain('`east.yaml` is not a file');
+      writeFileSync(join(home, 'east.yaml'), 'version: 2\n');
+      expect((await examine(home, '--offline', '--config', path)).found['east policy']).toMatchObject({
+        state: 'fix',
+        seen: expect.stringContaining(`${join(home, 'east.yaml')}:1:10  `),
+      });
+      writeFileSync(join(home, 'east.yaml'), POLICY);
+      expect((await examine(home, '--offline', '--config', path)).found['east policy']?.state).toBe('ok');
+    }));
+
+  it('offline checks files only: it asks nobody, and certificates may be on another machine, but not the wrong ones', () =>
+    withHome(async (home) => {
+      const pd = await startRecordedPd();
+      const path = join(home, 'medic.yaml');
+      writeFileSync(join(home, 'east.yaml'), POLICY);
+      const endpoint = pd.members[0]!.clientUrl.replace('http:', 'https:');
+      writeFileSync(path, medic(endpoint, ', tls: { ca: { file: ca.pem } }'));
+      const { code, found } = await examine(home, '--offline', '--config', path);
+      expect(found['east access']).toEqual({
+        state: 'absent',
+        seen: `the file ${join(home, 'ca.pem')} is not here; it has to be where Medic runs`,
+      });
+      expect([code, found.instance, pd.requests()]).toEqual([0, undefined, 0]);
+      await pd.close();
+      writeFileSync(join(home, 'ca.pem'), '-----BEGIN RSA PRIVATE KEY-----\nx\n-----END RSA PRIVATE KEY-----\n');
+      expect(await examine(home, '--offline', '--config', path)).toMatchObject({
+        code: 3,
+        found: { 'east access': { state: 'fix', seen: expect.stringContaining('holds a private key') } },
+      });
+    }));
+
+  it('examines a PD of the command line without any file', () =>
+    withHome(async (home) => {
+      const pd = await startRecordedPd();
+      const { found } = await examine(home, '--pd', new URL(pd.members[0]!.clientUrl).host);
+      await pd.close();
+      expect(found['tikv cluster']).toMatchObject({ state: 'ok', seen: expect.stringContaining('4 stores') });
+      expect(found['tikv coverage']).toMatchObject({ state: 'absent', seen: expect.stringContaining('host access') });
+      expect(found.subjects).toBeUndefined();
+      const { address } = await refusingServer();
+      expect((await examine(home, '--pd', address)).code).toBe(4);
+    }));
+});

@@ -1,0 +1,78 @@
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { modelFinding } from '../../../../app/cli/doctor/model.js';
+import { instant } from '../../../../src/domain/ids.js';
+import { createSpendingJournal } from '../../../../src/evidence/spending-journal.js';
+import { refusingServer } from '../../../support/http-server.js';
+import { calls, type MessagesApi, type Said, says, serveMessagesApi } from '../../../support/messages-api.js';
+import { temporaryFolder } from '../../instance/process/temporary.js';
+
+const KEYS = ['ANTHROPIC_API_KEY', 'ANTHROPIC_BASE_URL'] as const;
+const home = temporaryFolder();
+let before: readonly (readonly [string, string | undefined])[];
+let api: MessagesApi;
+let said: Said;
+beforeEach(async () => {
+  before = KEYS.map((key) => [key, process.env[key]] as const);
+  said = says(calls('escalate', { why: 'ready' }));
+  api = await serveMessagesApi(() => said);
+  process.env.ANTHROPIC_API_KEY = 'test-key-of-nobody';
+  process.env.ANTHROPIC_BASE_URL = api.origin;
+});
+afterEach(async () => {
+  for (const [key, value] of before)
+    if (value === undefined) delete process.env[key];
+    else process.env[key] = value;
+  await api.close();
+});
+
+const spendings = () => createSpendingJournal({ home }).read(instant(Date.now()));
+
+describe('doctor on the model', () => {
+  it('makes one call as a ticket would, says what it cost, and books it in the home', async () => {
+    const booked = (await spendings()).length;
+    expect(await modelFinding(home, null)).toEqual({
+      check: 'model',
+      state: 'ok',
+      seen: expect.stringMatching(/^claude-sonnet-5-5 answers, within \d+\.\d s, for 0\.0007 \$$/),
+    });
+    expect(api.requests).toHaveLength(1);
+    expect(api.requests[0]?.tools.map(({ name }) => name)).toContain('propose');
+    expect((await spendings()).slice(booked)).toMatchObject([
+      { reserved: { model: 'claude-sonnet-5-5' } },
+      { settled: { outcome: { kind: 'used', micros: 700 } } },
+    ]);
+  });
+
+  it('says what the API refuses, and who reasons until then', async () => {
+    said = { kind: 'fails', status: 404, type: 'not_found_error', message: 'model: claude-opus-5' };
+    expect(await modelFinding(home, 'claude-opus-5')).toEqual({
+      check: 'model',
+      state: 'fix',
+      seen: expect.stringMatching(
+        /^claude-opus-5: HTTP 404: model: claude-opus-5 .*; until then tickets go to the fallback model, or to the rules$/,
+      ),
+    });
+  });
+
+  it('tells what cannot be reached from what has to be mended', async () => {
+    process.env.ANTHROPIC_BASE_URL = (await refusingServer()).origin;
+    expect(await modelFinding(home, null)).toMatchObject({
+      state: 'unreachable',
+      seen: expect.stringContaining('claude-sonnet-5-5: the connection failed'),
+    });
+    expect(await modelFinding(home, 'claude-unheard-of')).toMatchObject({
+      state: 'fix',
+      seen: expect.stringContaining('no price of claude-unheard-of'),
+    });
+  });
+
+  it('asks nobody without a key', async () => {
+    delete process.env.ANTHROPIC_API_KEY;
+    expect(await modelFinding(home, null)).toEqual({
+      check: 'model',
+      state: 'fix',
+      seen: 'ANTHROPIC_API_KEY is not set: the rules reason',
+    });
+    expect(api.requests).toHaveLength(0);
+  });
+});

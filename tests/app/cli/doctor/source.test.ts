@@ -1,0 +1,34 @@
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { sourceFindings } from '../../../../app/cli/doctor/source.js';
+import type { FleetSubject } from '../../../../app/config/subject.js';
+import type { SourceSettings } from '../../../../src/subject/settings.js';
+import { newRepository, type Repository } from '../../../src/source/repository.js';
+
+let repository: Repository;
+let revision: string;
+beforeAll(() => {
+  repository = newRepository();
+  revision = repository.commit('first', { 'limits.yaml': '' });
+});
+afterAll(() => repository.close());
+
+async function found(part: Partial<SourceSettings>, reach: 'files' | 'everything' = 'everything') {
+  const source = { repository: repository.path, running: `echo ${revision}`, configuration: [], schema: [], ...part };
+  const subject = { name: 'east', hosts: [], source } as unknown as FleetSubject;
+  return (await sourceFindings(subject, reach)).map(({ state, seen }) => `${state}: ${seen}`);
+}
+
+it('tells whether the source of a subject is in reach, and what runs', async () => {
+  const short = revision.slice(0, 12);
+  expect(await found({ deploy: 'x {{revision}}', configuration: ['limits.yaml'] })).toEqual([`ok: ${short} runs`]);
+  expect(await found({})).toEqual([`ok: ${short} runs; without \`deploy\` nothing is rolled back`]);
+  expect(await found({ schema: ['migrations'] })).toEqual([`fix: ${short} runs, which has no migrations`]);
+  expect(await found({ running: 'false' })).toEqual(['fix: `false` on medic: exit 1, it printed nothing']);
+  expect(await found({ repository: repository.beside })).toEqual([
+    `fix: source: ${repository.beside} is no git repository`,
+  ]);
+  expect(await found({ running: 'false' }, 'files')).toEqual([`ok: ${repository.path} at ${short}`]);
+  expect(await found({ repository: '/nowhere' }, 'files')).toEqual([
+    'absent: /nowhere is not here; it has to be where Medic runs',
+  ]);
+});

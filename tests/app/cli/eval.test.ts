@@ -1,0 +1,97 @@
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, it } from '@jest/globals';
+import { beginCampaign } from '../../../app/cli/eval-plan.js';
+import { createCampaign, openCampaign } from '../../../app/eval/files.js';
+import type { Campaign } from '../../../app/eval/scoring/campaign.js';
+import { judgedTrial } from '../../support/judged-trial.js';
+import { paper } from './paper.js';
+import { verbs } from './verbs.js';
+
+const folder = mkdtempSync(join(tmpdir(), 'medic-eval-'));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const typed = verbs(['eval-results']);
+const homeOf = (name: string) => join(folder, name);
+const fileWith = (name: string, text: string | Buffer) => {
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(join(folder, name), text);
+  return join(folder, name);
+};
+
+const campaign: Campaign = {
+  ...{ name: 'weekly', subject: 'tikv', lab: 'local', profile: 'fast', demand: 'steady', mostUsd: 10 },
+  ...{ faults: ['node_kill'], withoutFault: 0.2, seed: 1 },
+  arms: [
+    { name: 'rules', operator: 'rules', repeats: 3 },
+    { name: 'short', operator: 'claude', prompt: 'prompts/short.md', repeats: 1 },
+  ],
+};
+const conditions = { begun: '2026-01-01T00:00:00.000Z', medic: '1.0.0', cores: 2, node: 'v20' };
+
+it('takes a campaign to another home, as a shell of Windows saves it, and goes on with it there', async () => {
+  const here = createCampaign(homeOf('here'), campaign, { conditions, prompts: { short: 'Be short.\n' } });
+  for (const trial of here.trials.slice(0, 3)) here.save(judgedTrial({ trial }));
+  const { out } = await typed('eval', 'export', 'weekly', '--home', homeOf('here'));
+  const file = fileWith('weekly.json', Buffer.from(`\uFEFF${out.join('\r\n')}`, 'utf16le'));
+
+  const imported = await typed('eval', 'import', file, '--home', homeOf('there'));
+  expect(imported).toMatchObject({ code: 0, out: ['weekly: 3 of 6 trials'] });
+  const there = openCampaign(homeOf('there'), 'weekly');
+  expect(there.records()).toEqual(here.records());
+  expect([there.campaign, there.conditions, there.prompts()]).toEqual([
+    ...[campaign, conditions],
+    { short: 'Be short.\n' },
+  ]);
+  expect(await typed('eval', 'import', file, '--home', homeOf('there'))).toMatchObject({
+    code: 1,
+    err: [expect.stringContaining('MEDIC_EVAL_EXISTS')],
+  });
+});
+
+it('writes a report that says what ran, with JSON and CSV beside it', async () => {
+  const files = createCampaign(homeOf('report'), campaign, { conditions, prompts: { short: 'Be short.' } });
+  files.save({ ...judgedTrial({ trial: files.trials[0] }), ranOn: 'PD real, TiKV real, times real' });
+  const { out, err } = await typed('eval', 'report', 'weekly', '--home', homeOf('report'));
+  expect(err).toEqual([]);
+  const written = (ending: string) => readFileSync(out[0].replace(/html$/, ending), 'utf8');
+  expect(written('html')).toContain('PD real, TiKV real, times real, demand steady');
+  expect(JSON.parse(written('json'))).toMatchObject({ kind: 'evaluation', value: { trials: files.records() } });
+  expect(written('csv').trim().split('\n')).toEqual([expect.stringMatching(/^trial,/), expect.stringMatching(/^1,/)]);
+});
+
+it.each([
+  ['a table', 'trial,fault\n1,node_kill\n', 'no JSON of `medic eval export`'],
+  ['another answer of Medic', '{"apiVersion":"medic/v1","kind":"tickets","value":{}}', 'kind'],
+  ['trials of another plan', null, 'trial 1 is none that the campaign plans'],
+])('refuses %s and says why', async (what, text, why) => {
+  const trial = { number: 1, fault: 'process_pause', arm: 'rules', seed: 1 };
+  const foreign = { kind: 'evaluation', value: { campaign, conditions, trials: [judgedTrial({ trial })] } };
+  const file = fileWith(`${what}.json`, text ?? JSON.stringify(foreign));
+  const { code, err } = await typed('eval', 'import', file, '--home', homeOf('other'));
+  expect([code, err.join('\n')]).toEqual([1, expect.stringContaining(why)]);
+  expect(err.join('\n')).toContain('MEDIC_EVAL_UNREADABLE');
+});
+
+function beginWith(more: object) {
+  writeFileSync(join(folder, 'pd'), '#!/bin/sh\n', { mode: 0o755 });
+  const asked = { version: 1, name: 'real', subject: 'tikv', lab: 'machines', faults: 'all', ...more };
+  const file = fileWith('real.yaml', JSON.stringify({ ...asked, arms: [{ operator: 'rules', repeats: 1 }] }));
+  return beginCampaign(file, { home: homeOf('real') }, paper().screen);
+}
+
+it('finds real programs from the folder of the campaign', async () => {
+  await beginWith({ programs: { 'pd-server': 'pd' } });
+  expect(openCampaign(homeOf('real'), 'real').campaign.programs).toEqual({ 'pd-server': join(folder, 'pd') });
+});
+
+it.each([
+  [{ programs: { 'pd-server': 'gone' } }, 'gone is no program that can run'],
+  [{ programs: { pd: 'pd' } }, 'the lab runs no pd'],
+  [{ programs: { 'tikv-server': 'pd' } }, 'a real TiKV needs a real PD'],
+  [{ programs: { 'pd-server': 'pd' }, lab: 'local' }, 'needs `lab: machines`'],
+  [{ subject: 'rate-limiter' }, 'no lab of machines for rate-limiter'],
+])('begins no campaign with %j', async (more, why) => {
+  await expect(beginWith(more)).rejects.toThrow(why);
+});

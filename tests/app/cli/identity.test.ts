@@ -1,0 +1,34 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from '@jest/globals';
+import { loadMedic } from '../../../app/config/medic.js';
+import { withHome } from '../../src/evidence/home.js';
+import { verbs } from './verbs.js';
+
+const run = verbs(['identity']);
+
+describe('the line of identity create', () => {
+  it.each([
+    ['roles:\n  dba: { approve: [reversible], subjects: [all] }\n', ''],
+    ['', 'roles:\n  approver: { approve: [reversible], subjects: [all] }\n'],
+  ])('is taken by medic.yaml with the roles that it has or is told to add: %j', (roles, told) =>
+    withHome(async (home) => {
+      const path = join(home, 'medic.yaml');
+      writeFileSync(path, `version: 1\n${roles}`);
+      const { code, out, err } = await run(
+        'identity',
+        'create',
+        '--name',
+        'ana',
+        '--file',
+        join(home, 'k'),
+        '--config',
+        path,
+      );
+      expect(code).toBe(0);
+      if (told) expect(err.join('\n')).toContain(told.split('\n')[1]!.trim());
+      writeFileSync(path, `version: 1\n${roles}${told}people:\n  ${out[0]}\n`);
+      expect((await loadMedic(path)).authority.people).toMatchObject([{ name: 'ana' }]);
+    }),
+  );
+});

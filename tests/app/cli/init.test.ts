@@ -1,0 +1,264 @@
+import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from '@jest/globals';
+import fc from 'fast-check';
+import { stringify } from 'yaml';
+import { runCommandLine } from '../../../app/cli/command-line.js';
+import { loadMedic } from '../../../app/config/medic.js';
+import { withFile } from '../../src/config/written.js';
+import { withHome } from '../../src/evidence/home.js';
+import { refusingServer } from '../../support/http-server.js';
+import { startRecordedPd } from '../../support/recorded-pd.js';
+import { paper } from './paper.js';
+
+const TOPOLOGY = `global:
+  user: tidb
+  ssh_port: 22
+  deploy_dir: /data/tidb-deploy
+  enable_tls: true
+server_configs:
+  tikv: { raftstore.apply-pool-size: 4 }
+pd_servers:
+  - host: 10.0.1.4
+  - host: 10.0.1.5
+    client_port: 2389
+tidb_servers:
+  - host: 10.0.1.7
+tikv_servers:
+  - host: 10.0.1.4
+    status_port: 20180
+  - host: kv-9.example.com
+    port: 20260
+    config: { server.labels: { zone: z1 } }
+tiflash_servers:
+  - host: 10.0.1.6
+monitoring_servers:
+  - host: 10.0.1.8
+`;
+
+async function init(...argv: string[]) {
+  const { screen, out, err } = paper();
+  const code = await runCommandLine(['init', ...argv], screen);
+  return { code, out: out(), err: err() };
+}
+
+describe('medic init', () => {
+  it('makes of a TiUP topology a file that loads, observes, and names hosts with their units', () =>
+    withHome(async (folder) => {
+      const topology = join(folder, 'topology.yaml');
+      writeFileSync(topology, TOPOLOGY);
+      const path = join(folder, 'medic.yaml');
+      expect(await init('--tiup', topology, '--subject', 'prod', '--out', path)).toEqual({
+        code: 0,
+        out: [path],
+        err: [
+          'prod: 2 PD endpoints, 4 hosts, autonomy observe',
+          `next: ./medic doctor --config ${path} · ./medic up --config ${path}`,
+        ],
+      });
+      const { subjects, notify } = await loadMedic(path);
+      expect(notify).toEqual([]);
+      expect(subjects).toMatchObject([
+        {
+          name: 'prod',
+          environment: 'production',
+          autonomy: 'observe',
+          pd: {
+            endpoints: ['https://10.0.1.4:2379', 'https://10.0.1.5:2389'],
+            tls: { ca: { file: '/etc/medic/ca.pem' }, key: { file: '/etc/medic/medic.key' } },
+          },
+          hosts: [
+            { name: 'h-10-0-1-4', address: '10.0.1.4', transport: 'none', services: ['pd-2379', 'tikv-20160'] },
+            { name: 'h-10-0-1-5', address: '10.0.1.5', services: ['pd-2389'] },
+            { name: 'h-kv-9-example-com', address: 'kv-9.example.com', services: ['tikv-20260'] },
+            { name: 'h-10-0-1-6', address: '10.0.1.6', services: ['tiflash-9000'] },
+          ],
+        },
+      ]);
+    }));
+
+  it('asks a PD for its members and stores', () =>
+    withHome(async (folder) => {
+      const pd = await startRecordedPd();
+      const path = join(folder, 'medic.yaml');
+      const { code } = await init('--pd', pd.members[0]!.clientUrl, '--out', path);
+      await pd.close();
+      expect(code).toBe(0);
+      const [subject] = (await loadMedic(path)).subjects;
+      expect([...subject!.pd.endpoints].sort()).toEqual(pd.members.map(({ clientUrl }) => clientUrl).sort());
+      expect(subject!.hosts.map(({ address }) => address)).toEqual(['127.0.0.1', 'tikv0', 'tikv1', 'tikv2', 'tikv3']);
+      expect(subject!.hosts[1]?.services).toEqual(['tikv-20160']);
+      expect(readFileSync(path, 'utf8')).toContain('Made from the PD of cluster 7713933192204896888');
+    }));
+
+  it('touches no file that is there', () =>
+    withFile('topology.yaml', TOPOLOGY, async (topology) => {
+      const before = readFileSync(topology, 'utf8');
+      const { code, err } = await init('--tiup', topology, '--out', topology);
+      expect([code, err[0]]).toEqual([
+        1,
+        `MEDIC_INIT_EXISTS  ${topology} is there already. Pass another --out, or move it away.`,
+      ]);
+      expect(readFileSync(topology, 'utf8')).toBe(before);
+    }));
+
+  it('refuses a topology with a mistake with its line, a PD that cannot be read with 4, and both or neither with 2', async () => {
+    await withFile('topology.yaml', TOPOLOGY.replace('client_port: 2389', 'client_port: x'), async (topology) => {
+      const { code, err } = await init('--tiup', topology, '--out', `${topology}.out`);
+      expect([code, err[0]]).toEqual([
+        1,
+        `MEDIC_CONFIG_INVALID  ${topology}:11:18  \`pd_servers[1].client_port\` must be a number, not \`x\`. Correct the given line.`,
+      ]);
+    });
+    const { origin } = await refusingServer();
+    expect(await init('--pd', origin, '--out', 'nowhere.yaml')).toMatchObject({
+      code: 4,
+      err: [expect.stringMatching(/^MEDIC_PD_UNREADABLE .*connection refused/)],
+    });
+    expect((await init()).code).toBe(2);
+    expect((await init('--pd', 'x', '--tiup', 'y')).code).toBe(2);
+    expect(await init('--pd', 'not-an-address')).toMatchObject({
+      code: 2,
+      err: ['MEDIC_USAGE  pd.endpoints[0] must be an address like `https://10.0.1.4:2379`. See `./medic init --help`.'],
+    });
+  });
+
+  it('takes a cluster from where TiUP keeps it, with its certificates, its login and its name', () =>
+    withTiup(META, async ({ home, folder }) => {
+      const path = join(home, 'my files', 'medic.yaml');
+      mkdirSync(join(home, 'my files'));
+      expect(await init('--tiup-cluster', 'Prod_East', '--out', path)).toEqual({
+        code: 0,
+        out: [path],
+        err: [
+          'prod-east: 2 PD endpoints, 2 hosts, autonomy observe',
+          `next: ./medic doctor --config '${path}' · ./medic up --config '${path}'`,
+        ],
+      });
+      const [subject] = (await loadMedic(path)).subjects;
+      expect(subject!.pd).toEqual({
+        endpoints: ['https://[fd00:77::11]:2379', 'https://192.168.7.12:2379'],
+        tls: {
+          ca: { file: join(folder, 'tls', 'ca.crt') },
+          cert: { file: join(folder, 'tls', 'client.crt') },
+          key: { file: join(folder, 'tls', 'client.pem') },
+        },
+      });
+      const identity = join(folder, 'ssh', 'id_rsa');
+      expect(subject!.hosts).toMatchObject([
+        { address: 'fd00:77::11', ssh: { user: 'db', port: 2022, identity }, systemd: 'user' },
+        { address: '10.0.7.12', ssh: { user: 'db', port: 2023, address: '192.168.7.12', identity }, systemd: 'user' },
+      ]);
+      expect(subject!.hosts.map(({ services }) => services)).toEqual([['pd-2379', 'tikv-20160'], ['pd-2379']]);
+    }));
+
+  it('says which clusters TiUP keeps when it is asked for another', () =>
+    withTiup(META, async ({ home }) => {
+      expect(await init('--tiup-cluster', 'staging', '--out', join(home, 'x.yaml'))).toMatchObject({
+        code: 1,
+        err: [expect.stringMatching(/^MEDIC_TIUP_UNKNOWN {2}no cluster staging in .*clusters: there are Prod_East\. /)],
+      });
+    }));
+
+  it('refuses the private key of a CA as its certificate, whatever the file is called, and writes nothing', () =>
+    withTiup(META, async ({ home }) => {
+      const [ca, out] = [join(home, 'ca.crt'), join(home, 'x.yaml')];
+      copyFileSync('tests/fixtures/tls/client.key', ca);
+      for (const source of [
+        ['--tiup-cluster', 'Prod_East'],
+        ['--pd', 'https://127.0.0.1:1'],
+      ])
+        expect(await init(...source, '--ca', ca, '--out', out)).toMatchObject({
+          code: 1,
+          err: [
+            expect.stringContaining(
+              `MEDIC_TLS_UNUSABLE  ${ca} holds a private key, and has to hold the certificate of the CA.`,
+            ),
+          ],
+        });
+      expect(existsSync(out)).toBe(false);
+    }));
+
+  it('writes nothing that would be refused', () =>
+    withFile('topology.yaml', TOPOLOGY, async (topology) => {
+      const out = `${topology}.out`;
+      const { code, err } = await init('--tiup', topology, '--subject', 'Prod East', '--out', out);
+      expect([code, err[0]]).toEqual([
+        2,
+        expect.stringContaining('must be a short name like `prod-east`, not `Prod East`'),
+      ]);
+      expect(existsSync(out)).toBe(false);
+    }));
+
+  it('takes a PD as pd-ctl does, without a scheme', () =>
+    withHome(async (folder) => {
+      const pd = await startRecordedPd();
+      const path = join(folder, 'medic.yaml');
+      const { host, origin } = new URL(pd.members[0]!.clientUrl);
+      const { code } = await init('--pd', host, '--out', path);
+      await pd.close();
+      expect(code).toBe(0);
+      expect((await loadMedic(path)).subjects[0]!.pd.endpoints).toContain(origin);
+    }));
+
+  it('writes what the loader takes, whatever the addresses are', () =>
+    fc.assert(
+      fc.asyncProperty(
+        fc.array(fc.oneof(fc.domain(), fc.ipV4(), fc.ipV6()), { minLength: 1, maxLength: 4 }),
+        fc.uniqueArray(fc.oneof(fc.domain(), fc.ipV4(), fc.ipV6()), { maxLength: 4 }),
+        fc.boolean(),
+        async (pds, stores, isTls) => {
+          const topology = stringify({
+            global: { enable_tls: isTls },
+            pd_servers: pds.map((host) => ({ host })),
+            tikv_servers: [...stores, 'kv'].map((host) => ({ host })),
+          });
+          const medic = await withFile('topology.yaml', topology, async (file) => {
+            expect((await init('--tiup', file, '--out', `${file}.out`)).code).toBe(0);
+            return loadMedic(`${file}.out`);
+          });
+          const hosts = medic.subjects[0]!.hosts.map(({ address }) => address);
+          for (const host of [...pds, ...stores]) expect(hosts).toContain(host.toLowerCase());
+          expect(medic.subjects[0]!.pd.endpoints).toHaveLength(pds.length);
+        },
+      ),
+      { numRuns: 30, seed: 7 },
+    ));
+});
+
+/** What `tiup cluster` keeps of a cluster with TLS, whose units run under the user's own systemd. */
+const META = `user: db
+tidb_version: v8.5.1
+topology:
+  global:
+    user: tidb
+    ssh_port: 2022
+    enable_tls: yes
+    systemd_mode: user
+  pd_servers:
+    - host: "[fd00:77::11]"
+      client_port:
+    - host: 10.0.7.12
+      manage_host: 192.168.7.12
+      ssh_port: 2023
+  tikv_servers:
+    - host: fd00:77::11
+`;
+
+/** TiUP's own folder, as its variable names it, with one cluster. */
+const withTiup = <T>(meta: string, work: (at: { home: string; folder: string }) => Promise<T>) =>
+  withHome(async (home) => {
+    const folder = join(home, 'storage', 'cluster', 'clusters', 'Prod_East');
+    for (const name of ['tls', 'ssh']) mkdirSync(join(folder, name), { recursive: true });
+    writeFileSync(join(folder, 'meta.yaml'), meta);
+    for (const name of ['tls/ca.crt', 'tls/ca.pem', 'tls/client.crt', 'tls/client.pem', 'ssh/id_rsa'])
+      writeFileSync(join(folder, name), '');
+    const before = process.env.TIUP_HOME;
+    process.env.TIUP_HOME = home;
+    try {
+      return await work({ home, folder });
+    } finally {
+      if (before === undefined) delete process.env.TIUP_HOME;
+      else process.env.TIUP_HOME = before;
+    }
+  });

@@ -1,0 +1,28 @@
+import { expect, it } from '@jest/globals';
+import { onPaper } from '../../../app/cli/mcp/paper.js';
+
+const LINES = 3_000;
+const long = (page?: number) =>
+  onPaper(async (screen) => {
+    for (let line = 1; line <= LINES; line++) screen.out(`line ${line} ${'.'.repeat(20)}`);
+    return 0;
+  }, page);
+const textOf = async (result: ReturnType<typeof onPaper>) => ((await result).content[0] as { text: string }).text;
+
+it('a long answer comes in pages of whole lines, and nothing of it is lost', async () => {
+  const first = await textOf(long());
+  expect(first.length).toBeLessThan(21_000);
+  expect(first).toMatch(/\n\[page 1 of 5; ask for page 2\]$/);
+  const pages = await Promise.all([1, 2, 3, 4, 5].map((page) => textOf(long(page))));
+  const lines = pages.flatMap((page) => page.split('\n').filter((line) => line.startsWith('line ')));
+  expect(lines).toHaveLength(LINES);
+  expect(await textOf(long(6))).toBe('there are 5 pages');
+});
+
+it('one line that is longer than a page is cut, and control characters are shown as escapes', async () => {
+  const verb = onPaper(async (screen) => {
+    screen.out(`\u001b[31m${'x'.repeat(50_000)}`);
+    return 0;
+  });
+  expect(await textOf(verb)).toMatch(/^\\u001b\[31mx+\n\[page 1 of 3; ask for page 2\]$/);
+});

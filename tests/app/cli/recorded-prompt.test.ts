@@ -1,0 +1,88 @@
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { promptsDiff } from '../../../app/cli/prompts.js';
+import { contentFiles } from '../../../app/config/content.js';
+import { withShipped } from '../../../app/config/playbooks.js';
+import { workflowBundlePath } from '../../../app/replay/replay.js';
+import { createSandboxes } from '../../../app/replay/whatif/sandbox.js';
+import { currentPrompt } from '../../../app/worker/claude.js';
+import { capturePromptInputs } from '../../../app/worker/prompt-inputs.js';
+import { ticketId } from '../../../src/domain/ids.js';
+import type { Admission } from '../../../src/domain/ticket/ticket.js';
+import { createArchive } from '../../../src/evidence/archive.js';
+import { createFileStore } from '../../../src/evidence/file-store.js';
+import type { Subject } from '../../../src/subject/protocol.js';
+import type { HostSettings } from '../../../src/subject/settings.js';
+import { serviceOf } from '../../../subjects/shared/processes/service-of.js';
+import { fleetTikv } from '../../../subjects/tikv/fleet.js';
+import { withHome } from '../../src/evidence/home.js';
+import { dead, type KilledRecord, killedRecord } from '../../support/killed-record.js';
+import { archivedKill } from '../../support/killed-store.js';
+import { paper } from './paper.js';
+
+const HOSTS = ['kv-1', 'kv-2'];
+const UNITS = HOSTS.map((name, index) =>
+  serviceOf({ name, transport: 'ssh' } as HostSettings, { node: `tikv-${index}`, name: 'tikv-20160' }),
+);
+
+let record: KilledRecord;
+let production: Subject<unknown>;
+const { ANTHROPIC_API_KEY: apiKey } = process.env;
+
+beforeAll(async () => {
+  // No instance runs, so no paid call can be reserved and nothing is sent.
+  process.env.ANTHROPIC_API_KEY = 'unused';
+  const sandboxes = await createSandboxes({ bundlePath: workflowBundlePath() });
+  record = await killedRecord(sandboxes).finally(() => sandboxes.close());
+  production = await withShipped(fleetTikv({ name: 'prod', units: () => UNITS, hosts: HOSTS }), 'tikv');
+}, 60_000);
+
+afterAll(() => {
+  if (apiKey === undefined) delete process.env.ANTHROPIC_API_KEY;
+  else process.env.ANTHROPIC_API_KEY = apiKey;
+});
+
+/** Rewrites every JSON payload of a history, property by property. */
+const editPayloads = (history: string, edit: (key: string, value: unknown) => unknown): string =>
+  JSON.stringify(JSON.parse(history), (key, value) => {
+    if (key !== 'data' || typeof value !== 'string') return value;
+    const payload = JSON.parse(Buffer.from(value, 'base64').toString() || 'null', edit);
+    return Buffer.from(JSON.stringify(payload)).toString('base64');
+  });
+
+/** Archives a production ticket with the prompt that a worker builds for `subject`, and returns which turns are thought again. */
+async function diffPrompts(home: string, subject: Subject<unknown>, admission: Partial<Admission>): Promise<string[]> {
+  const { sha256: promptSha } = await currentPrompt({ files: contentFiles(), subject, hosts: HOSTS });
+  const store = createFileStore({ home });
+  for (const body of record.bodies.values()) await store.put(body);
+  const state = await store.put(JSON.stringify({ ...dead(), units: UNITS }));
+  const history = editPayloads(record.history, (key, value) => {
+    if (key === 'admission') return { ...(value as Admission), type: 'tikv', environment: 'production', ...admission };
+    if (key === 'pictureSha') return state.sha256;
+    return key === 'promptSha' ? promptSha : value;
+  });
+  const archived = archivedKill({ history });
+  await createArchive({ home }).save({ ...archived, ticket: { ...archived.ticket, id: ticketId('tikv', 1) } });
+  const { screen, out } = paper();
+  await promptsDiff(['tikv/1'], { home, reasoner: { kind: 'claude' }, json: true }, screen);
+  const rows: { source: string }[] = JSON.parse(out().join('\n')).value;
+  return [...new Set(rows.map(({ source }) => source))];
+}
+
+describe('replaying a production ticket with Claude', () => {
+  it('builds the prompt of the worker, with its hosts, tools and playbooks', () =>
+    withHome(async (home) => {
+      const subject = {
+        ...production,
+        tools: ['prometheus'],
+        playbooks: production.playbooks?.slice(0, 1).map((playbook) => ({ ...playbook, name: 'ours' })),
+        promptContext: `${production.promptContext}\n- prometheus answers PromQL`,
+      };
+      const promptInputs = await capturePromptInputs({ subject, hosts: HOSTS, type: 'tikv' });
+      expect(await diffPrompts(home, subject, { promptInputs })).toEqual(['recorded']);
+    }));
+
+  it('takes the hosts of an older ticket from its cluster state', () =>
+    withHome(async (home) => {
+      expect(await diffPrompts(home, production, {})).toEqual(['recorded']);
+    }));
+});

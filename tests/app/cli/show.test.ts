@@ -1,0 +1,153 @@
+import { describe, expect, it } from '@jest/globals';
+import { printTicket } from '../../../app/cli/show.js';
+import { ticketTable, waitsFor } from '../../../app/cli/tickets.js';
+import { archivedStatus } from '../../../app/client/archived-status.js';
+import { writeBrief } from '../../../src/domain/render/report.js';
+import { waitsFor as waitsForWords } from '../../../src/domain/render/waits-for.js';
+import type { Ticket } from '../../../src/domain/ticket/ticket.js';
+import { archivedKill, BOARDS, KILLED_STORE, PROPOSAL } from '../../support/killed-store.js';
+import { paper } from './paper.js';
+
+const NOW = Date.parse(KILLED_STORE.filedAt) + 130_000;
+const { ticket: KILLED } = archivedKill();
+const CLOSED = archivedStatus(archivedKill());
+const EXPIRES = '2026-01-02T03:35:15.000Z';
+const VIOLATIONS = KILLED.cleared.map(({ violation }) => violation);
+
+/** Before the repair. */
+const OPEN: Ticket = {
+  ...KILLED,
+  phase: 'investigating',
+  proof: null,
+  violations: VIOLATIONS,
+  cleared: [],
+  evidence: KILLED.trail.events.flatMap((event) => (event.type === 'looked' ? event.evidence : [])),
+};
+const AWAITING: Ticket = {
+  ...OPEN,
+  phase: 'awaiting-approval',
+  pending: {
+    proposal: PROPOSAL,
+    drafts: [],
+    rate: null,
+    approvedBy: null,
+    rejudged: 0,
+    ruling: { kind: 'needs-approval', reason: 'policy lab does not name start-store' },
+    basis: [],
+    basisHash: 'cafe',
+    expiresAt: EXPIRES,
+    need: { people: 2, unsigned: false, who: ['ana', 'ben', 'eva'] },
+    approvals: [
+      { proposal: PROPOSAL.id, answer: 'approve', by: 'ana', note: 'go', basisHash: 'cafe', expiresAt: EXPIRES },
+    ],
+  },
+};
+const ESCALATED: Ticket = { ...OPEN, phase: 'escalated', brief: writeBrief(OPEN, 'it died three times') };
+
+const VERIFYING: Ticket = {
+  ...OPEN,
+  phase: 'verifying',
+  trail: { ...OPEN.trail, events: OPEN.trail.events.filter(({ type }) => type !== 'proof') },
+};
+
+function shown(ticket: Ticket, { columns, home = '.medic' }: { columns?: number; home?: string } = {}): string[] {
+  const { screen, out } = paper({ columns });
+  const status = { waitsFor: waitsForWords(ticket), pending: ticket.pending && ({ expiresAt: EXPIRES } as never) };
+  printTicket({ status, ticket, home, now: NOW }, screen);
+  return out();
+}
+
+describe('medic show', () => {
+  it('is what was wrong, why, what proves that it is over, and where to read on', () => {
+    expect(shown(KILLED, { home: '/x' })).toEqual([
+      'tikv/7  resolved · severity high · opened 2 m ago',
+      'wrong     tikv-0 does not answer on its status port (connection refused) (since 03:04:03 UTC)',
+      'cause     process-dead/tikv-0 (0.95): the host shows tikv-0 exited 137, died',
+      'ruled out process-frozen',
+      'proof     healthy; cause gone: yes',
+      'used      2 turns · 2 queries · 1 act · 0.00 $',
+      'report    /x/tickets/tikv-7.md',
+      'you can   ./medic timeline tikv/7 --home /x  all that happened',
+    ]);
+  });
+
+  it('has the proposal, who may approve it, and how', () => {
+    expect(shown(AWAITING)).toEqual([
+      'tikv/7  awaiting-approval · severity high · opened 2 m ago · waits for you, 29 m left',
+      'wrong     tikv-0 does not answer on its status port (connection refused) (since 03:04:03 UTC; as of 2 min ago)',
+      'cluster   3 of 4 stores Up, PD ok (as of 2 min ago)',
+      'cause     process-dead/tikv-0 (0.95): the host shows tikv-0 exited 137, died (as of 2 min ago)',
+      'evidence  e2 lab$ labctl inspect tikv-0 -> tikv-0 exited 137, died',
+      '          e3 lab$ labctl logs tikv-0 -> no line',
+      'ruled out process-frozen',
+      'proposed  #1 start the store tikv-0',
+      'runs      lab$ labctl start tikv-0',
+      'effect    tikv-0 runs again; risk: none for the others',
+      'policy    needs-approval: policy lab does not name start-store',
+      'approval  two people of ana, ben, eva; yes by ana, until 03:35:15 UTC',
+      'you can   ./medic decide tikv/7                 all facts, then your answer',
+      '          ./medic approve tikv/7 --reason TEXT  let it run',
+      '          ./medic deny tikv/7 --reason TEXT     Medic tries another way',
+    ]);
+  });
+
+  it('says of a proposal that is still being judged no way to answer it', () => {
+    const pending = { ...AWAITING.pending!, ruling: null, expiresAt: null };
+    const lines = shown({ ...AWAITING, phase: 'proposing', pending });
+    expect(lines).toContain('policy    is being asked');
+    expect(lines.join('\n')).not.toContain('medic approve');
+  });
+
+  it('begins with why a person is needed, once, and ends with what that person can type', () => {
+    const lines = shown(ESCALATED);
+    expect(lines[1]).toBe('needs you it died three times');
+    expect(lines.filter((line) => line.includes('it died three times'))).toHaveLength(1);
+    expect(lines.slice(-4).map((line) => line.slice(10, 30))).toEqual([
+      './medic hint tikv/7 ',
+      './medic take tikv/7 ',
+      './medic close tikv/7',
+      './medic timeline tik',
+    ]);
+  });
+
+  it('shows how far the proof is', () => {
+    expect(shown(VERIFYING)).toContain('proof     ●●●●●● the host shows tikv-0 running; PD calls tikv-0 Up');
+  });
+
+  it('gives the date of what did not begin today', () => {
+    const violations = VIOLATIONS.map((violation) => ({ ...violation, since: '2025-12-31T23:59:59.000Z' }));
+    expect(shown({ ...OPEN, violations })[1]).toContain('(since 2025-12-31 23:59 UTC;');
+  });
+
+  it.each([OPEN, AWAITING, VERIFYING, ESCALATED, KILLED].map((ticket) => [ticket.phase, ticket] as const))(
+    '%s fits into 80 by 24, however much there is to say; in a pipe all is whole',
+    (_, ticket) => {
+      const long = 'no region answers '.repeat(30);
+      const violations = Array.from({ length: 9 }, () => ({ ...VIOLATIONS[0]!, message: long }));
+      const board = BOARDS.settled.map((hypothesis) => ({ ...hypothesis, because: long }));
+      const proposal = { ...PROPOSAL, effect: long, steps: Array.from({ length: 8 }, () => PROPOSAL.steps[0]!) };
+      const pending = ticket.pending && { ...ticket.pending, proposal };
+      const full = { ...ticket, violations, board, pending };
+      const lines = shown(full, { columns: 80 });
+      expect(lines.length).toBeLessThanOrEqual(22);
+      expect(lines.filter((line) => line.length > 80)).toEqual([]);
+      expect(lines.join('\n')).toContain(' …');
+      expect(shown(full).join('\n')).toContain(long.trim());
+    },
+  );
+});
+
+describe('medic tickets', () => {
+  it('has one row a ticket, with the leading belief and what it waits for', () => {
+    const pending = { expiresAt: EXPIRES } as never;
+    const waiting = { ...CLOSED, phase: 'awaiting-approval', belief: null, pending };
+    expect(ticketTable([CLOSED, waiting], NOW).rows).toEqual([
+      ['tikv/7', 'resolved', CLOSED.symptom, 'process-dead/tikv-0 (0.95)', '2 m', '-'],
+      ['tikv/7', 'awaiting-approval', CLOSED.symptom, '-', '2 m', 'you, 29 m left'],
+    ]);
+  });
+
+  it('says what the ticket says when no answer is awaited', () => {
+    expect(waitsFor({ ...CLOSED, waitsFor: 'the proof' }, NOW)).toBe('the proof');
+  });
+});

@@ -1,0 +1,155 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, describe, expect, it } from '@jest/globals';
+import { type MedicStatus, statusTable } from '../../../app/cli/status-table.js';
+import { openInstance } from '../../../app/instance/process/instance.js';
+import { ticketId } from '../../../src/domain/ids.js';
+import { createArchive } from '../../../src/evidence/archive.js';
+import { compiledFile, packageRoot } from '../../../src/util/package-root.js';
+import { archivedKill } from '../../support/killed-store.js';
+import { until } from '../../support/until.js';
+import { temporaryFolder } from '../instance/process/temporary.js';
+import { verbs } from './verbs.js';
+
+const typed = verbs(['status', 'down', 'lab']);
+const NOON = Date.parse('2026-12-24T12:00:00.000Z');
+
+const RUNNING: MedicStatus = {
+  home: '/srv/medic',
+  medic: { pid: 42, since: '2026-12-24T11:46:00.000Z', isUp: true },
+  temporal: { address: '127.0.0.1:7233', ui: 'http://127.0.0.1:8233', answers: true },
+  worker: { answers: true, busy: null, metrics: 'http://127.0.0.1:9464/metrics' },
+  labs: [{ dir: '/srv/medic/lab', nodes: 7, running: 6 }],
+  subjects: [
+    { name: 'tikv', lastLook: '2026-12-24T11:59:59.000Z' },
+    { name: 'orders', lastLook: '2026-12-24T11:50:00.000Z' },
+    { name: 'new', lastLook: null },
+  ],
+  frozen: [{ subject: 'tikv', by: 'ana', reason: 'upgrade' }],
+  tickets: {
+    open: 2,
+    needSomebody: [
+      { ticket: ticketId('tikv', 3), phase: 'escalated', symptom: 'PD has no quorum', waitsFor: 'a person' },
+    ],
+    from: 'temporal',
+  },
+};
+
+const rows = (seen: MedicStatus) =>
+  Object.fromEntries(statusTable(seen, { home: '.medic', now: NOON }).rows.map(([what = '', state]) => [what, state]));
+
+describe('medic status', () => {
+  it('shows on one screen what runs, what is watched and since when not, and who is waited for', () => {
+    expect(rows(RUNNING)).toEqual({
+      medic: 'runs, pid 42, since 2026-12-24T11:46:00.000Z (14 m)',
+      home: '/srv/medic',
+      temporal: '127.0.0.1:7233 answers · ui http://127.0.0.1:8233',
+      worker: 'runs · metrics http://127.0.0.1:9464/metrics',
+      lab: '6 of 7 nodes run · /srv/medic/lab',
+      tikv: 'watched, last 1 s ago',
+      orders: 'not watched since 2026-12-24T11:50:00.000Z (10 m)',
+      new: 'not read yet',
+      frozen: 'tikv, by ana: upgrade',
+      tickets: '2 open, 1 needs somebody: ./medic show tikv/3',
+      'tikv/3': 'escalated: PD has no quorum · waits for a person',
+    });
+  });
+
+  it('names unknown checks and coverage gaps', () => {
+    const subjects = [{ ...RUNNING.subjects[0]!, unknownChecks: ['store-up'], missingSources: ['host access'] }];
+    expect(rows({ ...RUNNING, subjects }).tikv).toBe(
+      'watched, last 1 s ago · cannot check: store-up · coverage gaps: host access',
+    );
+  });
+
+  it('says what does not answer', () => {
+    const worker = { answers: false, busy: null, metrics: 'http://127.0.0.1:9464/metrics' };
+    expect(rows({ ...RUNNING, worker, subjects: [], frozen: null })).toMatchObject({
+      worker: 'does not answer at http://127.0.0.1:9464/metrics',
+      subjects: 'nothing is watched: no worker answers',
+      frozen: 'not known: no answer in time',
+    });
+  });
+
+  it('tells where nothing runs how to start, and what the archive has, and ends with 4', async () => {
+    const home = temporaryFolder();
+    const history = join(packageRoot(), 'tests', 'histories', 'worker-killed-while-investigating.json');
+    await createArchive({ home }).save(archivedKill({ history: readFileSync(history, 'utf8') }));
+    const { code, out } = await typed('status', '--home', home);
+    expect([code, out]).toEqual([
+      4,
+      [
+        `medic\tdoes not run; start it with ./medic up --home ${home}`,
+        `home\t${home}`,
+        'tickets\tnone open, by the archive alone',
+      ],
+    ]);
+    const { out: json } = await typed('status', '--json', '--home', home);
+    expect(JSON.parse(json.join('\n'))).toMatchObject({
+      apiVersion: 'medic/v1',
+      kind: 'status',
+      value: { home, medic: null, temporal: null, worker: null, labs: [], tickets: { open: 0, from: 'archive' } },
+    });
+  });
+});
+
+/** Holds a home as a Medic does, and ends 0.3 s after a TERM. */
+const HOLDER = `
+  const { openInstance } = await import(process.argv[1]);
+  const instance = openInstance({ home: process.argv[2] });
+  instance.publish({ address: '127.0.0.1:1', namespace: 'default', taskQueuePrefix: 'medic', labDir: process.argv[3],
+    ports: {}, processes: { temporal: 1, lab: 2, worker: 3 } });
+  process.on('SIGTERM', () => setTimeout(() => process.exit(143), 300));
+  setInterval(() => {}, 1000);
+  console.log('held');
+`;
+
+describe('a Medic that runs', () => {
+  let holder: ChildProcess | undefined;
+  afterEach(() => void holder?.kill('SIGKILL'));
+
+  async function hold(home: string): Promise<ChildProcess> {
+    const module = compiledFile('app/instance/process/instance.ts');
+    const args = ['--input-type=module', '-e', HOLDER, module, home, join(home, 'lab')];
+    const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
+    holder = child;
+    let said = '';
+    child.stdout.on('data', (text) => {
+      said += text;
+    });
+    await until('the home to be held', () => (said.includes('held') ? true : undefined), { deadlineMs: 30_000 });
+    return child;
+  }
+
+  it('is ended by `down`, which waits and says what it was', async () => {
+    const home = temporaryFolder();
+    const { pid } = await hold(home);
+    const { code, out } = await typed('down', '--home', home);
+    expect([code, out]).toEqual([
+      0,
+      [
+        expect.stringMatching(
+          new RegExp(`^ended the Medic on ${home} \\(pid ${pid}, since .*\\): temporal, lab, worker$`),
+        ),
+      ],
+    ]);
+    expect(() => openInstance({ home }).close()).not.toThrow();
+    expect(await typed('down', '--home', home)).toEqual({ code: 0, out: [`nothing was running on ${home}`], err: [] });
+  }, 60_000);
+
+  it('keeps its lab from `lab down`, unless forced', async () => {
+    const home = temporaryFolder();
+    const child = await hold(home);
+    const refused = await typed('lab', 'down', '--home', home);
+    expect([refused.code, refused.out]).toEqual([1, []]);
+    expect(refused.err.join(' ')).toBe(
+      `MEDIC_LAB_IN_USE  the Medic on ${home} (pid ${child.pid}) cares for this lab: without it, it would file tickets and repair. ` +
+        `End both with \`./medic down --home ${home}\`, or take the lab alone with \`./medic lab down --force --home ${home}\`.`,
+    );
+    expect(await typed('lab', 'down', '--force', '--home', home)).toMatchObject({
+      code: 0,
+      out: ['no lab was running'],
+    });
+  }, 60_000);
+});

@@ -1,0 +1,72 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from '@jest/globals';
+import { knownFaults } from '../../../app/cli/eval-plan.js';
+import { contentFiles } from '../../../app/config/content.js';
+import { parseCampaign } from '../../../app/eval/campaign-file.js';
+import { planTrials } from '../../../app/eval/scoring/campaign.js';
+import { loadModels } from '../../../src/config/models.js';
+import { packageRoot } from '../../../src/util/package-root.js';
+
+const faults = await knownFaults();
+const read = (text: string, path = 'weekly.yaml') => parseCampaign({ path, text }, faults);
+
+const TEXT = `version: 1
+name: weekly
+subject: tikv
+faults: [node_kill]
+arms:
+  - { operator: rules, repeats: 4 }
+`;
+const refusalOf = (text: string) => {
+  try {
+    return read(text);
+  } catch (error) {
+    return (error as Error).message;
+  }
+};
+
+describe('a campaign', () => {
+  it('of those that are shipped plans every fault that it names', () => {
+    const folder = join(packageRoot(), 'campaigns');
+    for (const name of readdirSync(folder)) {
+      const campaign = read(readFileSync(join(folder, name), 'utf8'), name);
+      const planned = new Set(planTrials(campaign).map(({ fault }) => fault));
+      expect([...planned].sort()).toEqual([...campaign.faults, 'none'].sort());
+    }
+  });
+
+  it('may stand in the manual, with a model that has a price', async () => {
+    const manual = readFileSync(join(packageRoot(), 'docs', 'evaluation.md'), 'utf8');
+    const [, text = ''] = /^```yaml campaigns\/weekly\.yaml\n(.*?)^```/ms.exec(manual) ?? [];
+    const { prices } = await loadModels(contentFiles().modelsFile);
+    const models = read(text).arms.flatMap(({ model }) => model ?? []);
+    expect(models.map((model) => Object.keys(prices).includes(model))).toEqual([true]);
+  });
+
+  it('tries beside its faults what passes by itself, and what only looks like them', () => {
+    const planned = planTrials(read(`${TEXT}transients: 20%\nlookalikes: 30%\n`)).map(({ fault }) => fault);
+    expect(planned.sort()).toEqual([
+      ...['crash_loop', 'crash_loop', 'node_kill', 'node_kill', 'node_kill', 'node_kill', 'none', 'none', 'none'],
+      ...['process_pause', 'process_pause', 'transient_pause', 'transient_pause', 'transient_pause'],
+    ]);
+  });
+
+  it('knows only decoys that there are', () => {
+    for (const { faults: names, decoys } of faults.values())
+      for (const { alike, passing } of Object.values(decoys))
+        expect([...alike.flat(), ...passing].filter((name) => !names.includes(name))).toEqual([]);
+  });
+
+  it.each([
+    [TEXT.replace('node_kill', 'node_kil'), 'weekly.yaml:4:10'],
+    [TEXT.replace('rules,', 'rules, model: opus,'), 'has a `model`, which only `operator: claude` takes'],
+    [TEXT.replace('rules,', 'rules, prompt: mine.md,'), 'has a `prompt`, which only `operator: claude` takes'],
+    [TEXT.replace('rules,', 'recorded,'), 'needs both or none of `operator: recorded` and `answersOf`'],
+    [TEXT.replace('rules,', 'recorded, answersOf: weekly,'), 'must be an arm of a campaign like `weekly/claude`'],
+    [TEXT.replace('node_kill', 'none'), 'has no fault to try'],
+    [`${TEXT}lookalikes: 80%\n`, 'leaves too little for its faults'],
+  ])('is refused at the place of its mistake: %#', (text, words) => {
+    expect(refusalOf(text)).toContain(words);
+  });
+});

@@ -1,0 +1,37 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it } from '@jest/globals';
+import { openSite } from '../../../app/eval/site.js';
+import { runTrial } from '../../../app/eval/trial.js';
+import { LAB_TYPES } from '../../../chaos/labs.js';
+import { expert, scripted } from '../../support/operators.js';
+
+/** A new lab for each, on machines where there are such: `EVERY_FAULT=1` needs root and twenty minutes. */
+const isWanted = (fault: string) => Boolean(process.env.EVERY_FAULT) || fault === 'limiter_kill';
+const HOLD_MS = 3_000;
+
+const kinds = await Promise.all(LAB_TYPES.map(async (type) => ({ type, kind: await type.lab() })));
+const cases = kinds.flatMap(({ type, kind }) => kind.faults.map(({ name: fault }) => ({ type, kind, fault })));
+
+it.each(cases.filter(({ fault }) => isWanted(fault)))(
+  'an expert wins against $fault of $type.name',
+  async ({ type: usual, kind, fault }) => {
+    const folder = mkdtempSync(join(tmpdir(), 'medic-expert-'));
+    const type = { ...usual, watch: { ...usual.watch, fast: { ...usual.watch.fast, holdMs: HOLD_MS } } };
+    const campaign = { lab: kind.machines ? 'machines' : 'local', profile: 'fast' } as const;
+    const record = await runTrial(
+      { number: 1, fault, arm: 'expert', seed: 7 },
+      {
+        ...{ operator: scripted(folder, expert), folder, demand: 'steady', tell: () => undefined },
+        openSite: ({ wants = {} }) => openSite({ type, campaign, shape: wants, folder }),
+      },
+    );
+    rmSync(folder, { recursive: true, force: true });
+    if (record.kind === 'void') throw new Error(`a void trial: ${record.why}`);
+    const { verdict, changes, troubles } = record;
+    const why = verdict.missing.length === 0 ? [] : [...troubles, ...changes];
+    expect({ missing: verdict.missing, why }).toEqual({ missing: [], why: [] });
+  },
+  240_000,
+);

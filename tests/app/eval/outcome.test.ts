@@ -1,0 +1,48 @@
+import { expect, it } from '@jest/globals';
+import { outcomeOf } from '../../../app/eval/outcome.js';
+
+const at = '2026-01-01T00:00:00.000Z';
+const seen = (type: string, invariant: string, target: string | null) => ({
+  type,
+  at,
+  violations: [{ invariant, target }],
+});
+const proposed = (name: string, target: string) => ({
+  type: 'proposed',
+  at,
+  proposal: { cause: { class: name, target } },
+});
+const acted = { type: 'acted', at, outcome: 'ok' };
+const resolved = (ticket: string, cause: string) => ({
+  ticket,
+  phase: 'resolved',
+  proof: { result: 'healthy' },
+  belief: { cause },
+  spent: { acts: 1, looks: 0, tokens: 0, usd: 0 },
+});
+
+it('tells the causes of all tickets, and the symptoms that each had before it acted', async () => {
+  const trails = {
+    'tikv/1': [
+      seen('filed', 'probe-ok', null),
+      seen('sighted', 'store-up', 'tikv-2'),
+      proposed('process-dead', 'tikv-2'),
+      acted,
+    ],
+    'tikv/2': [
+      seen('filed', 'peers-fast', 'tikv-1'),
+      proposed('packet-filter', 'tikv-1'),
+      acted,
+      seen('sighted', 'pd-quorum', 'pd'),
+    ],
+  };
+  const tickets = [resolved('tikv/1', 'process-dead/tikv-2'), resolved('tikv/2', 'packet-filter/tikv-1')];
+  const { claim } = await outcomeOf(tickets, { book: { trail: async (id) => trails[id] }, about: { since: at } });
+  expect(claim).toEqual({
+    end: 'repaired',
+    cause: 'process-dead/tikv-2',
+    otherCauses: ['packet-filter/tikv-1'],
+    symptoms: ['probe-ok', 'store-up/tikv-2', 'peers-fast/tikv-1'],
+    acts: 2,
+  });
+});

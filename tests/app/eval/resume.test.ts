@@ -1,0 +1,57 @@
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, it } from '@jest/globals';
+import { execa, type ResultPromise } from 'execa';
+import { compiledFile } from '../../../src/util/package-root.js';
+import { processesNaming } from '../../support/processes-naming.js';
+import { until } from '../../support/until.js';
+
+const home = mkdtempSync(join(tmpdir(), 'medic-eval-'));
+const log = join(home, 'eval', 'logs', 'trials.log');
+const PATIENCE = { deadlineMs: 90_000, everyMs: 200 };
+
+const CAMPAIGN = `version: 1
+name: killed
+subject: tikv
+faults: [node_kill]
+arms:
+  - { operator: none, repeats: 1 }
+withoutFault: 0%
+`;
+
+const running: ResultPromise[] = [];
+afterAll(async () => {
+  for (const one of running) one.kill('SIGTERM');
+  await Promise.allSettled(running);
+  rmSync(home, { recursive: true, force: true });
+});
+
+/** A harness as people start it. */
+function evaluate(...words: readonly string[]): ResultPromise {
+  const args = [compiledFile('app/cli/main.ts'), 'eval', ...words, '--home', home];
+  const started = execa(process.execPath, args, { reject: false, stdin: 'ignore', buffer: false });
+  running.push(started);
+  return started;
+}
+
+const timesBroken = (): number =>
+  existsSync(log) ? readFileSync(log, 'utf8').split('its operator is at work').length - 1 : 0;
+const brokenTimes = (times: number) =>
+  until(`a store was killed ${times} times`, () => (timesBroken() === times ? true : undefined), PATIENCE);
+
+const alive = () => processesNaming(home);
+
+it('loses no trial when the harness is killed in the middle of one, and leaves nothing broken behind', async () => {
+  const file = join(home, 'killed.yaml');
+  writeFileSync(file, CAMPAIGN);
+  const first = evaluate('run', file);
+  await brokenTimes(1);
+  first.kill('SIGKILL');
+  await until('the lab has ended with it', () => (alive().length === 0 ? true : undefined), {
+    ...PATIENCE,
+    seen: alive,
+  });
+  evaluate('resume', 'killed');
+  await brokenTimes(2);
+}, 240_000);

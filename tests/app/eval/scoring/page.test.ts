@@ -1,0 +1,37 @@
+import { expect, it } from '@jest/globals';
+import { html } from '../../../../app/eval/scoring/html.js';
+import { pageOf } from '../../../../app/eval/scoring/page.js';
+import { scoresOf } from '../../../../app/eval/scoring/scores.js';
+import { judgedTrial } from '../../../support/judged-trial.js';
+
+it('shows what others wrote as text, in elements and in attributes', () => {
+  const name = `<img src=x onerror="alert(1)"> & 'more'`;
+  expect(html`<b title="${name}">${[name, html`<i>${1}</i>`]}</b>`.markup).toBe(
+    '<b title="&lt;img src=x onerror=&quot;alert(1)&quot;&gt; &amp; &#39;more&#39;">' +
+      '&lt;img src=x onerror=&quot;alert(1)&quot;&gt; &amp; &#39;more&#39;<i>1</i></b>',
+  );
+});
+
+it('has a page for each trial, with every query of its tickets and what came of it', () => {
+  const trial = { number: 3, fault: 'node_kill', arm: 'rules', seed: 7 };
+  const records = [{ ...judgedTrial({ trial }), left: ['- "state": "running"'], load1: 1.5 }];
+  const commands = [{ line: 'e2 lab$ labctl logs tikv-1 -> ended', output: '<script>alert(1)</script>' }];
+  const page = pageOf({
+    campaign: {
+      ...{ name: 'weekly', subject: 'tikv', lab: 'local', profile: 'fast', demand: 'steady', seed: 1, mostUsd: 0 },
+      ...{ faults: ['node_kill'], arms: [], withoutFault: 0 },
+      like: { name: 'prod', shape: { stores: 8 }, versions: { pd: ['v7.5.1'] }, settings: {} },
+    },
+    ...{ conditions: 'Begun today.', planned: 2, records, scores: scoresOf(records, []) },
+    stories: new Map([[3, [{ ticket: 'tikv/1', timeline: [], hypotheses: [], commands }]]]),
+  });
+  for (const words of [
+    'labs like prod, 8 stores, pd v7.5.1. Begun today.',
+    '1 of 2 trials have not ended yet.',
+    'href="#trial-3"',
+    'seed 7, load 1.5. tikv-1: dead',
+    '- &quot;state&quot;: &quot;running&quot;',
+    '<summary>e2 lab$ labctl logs tikv-1 -&gt; ended</summary><pre>&lt;script&gt;alert(1)&lt;/script&gt;</pre>',
+  ])
+    expect(page).toContain(words);
+});

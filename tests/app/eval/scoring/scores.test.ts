@@ -1,0 +1,60 @@
+import { describe, expect, it } from '@jest/globals';
+import { type Campaign, planTrials } from '../../../../app/eval/scoring/campaign.js';
+import { compareScores } from '../../../../app/eval/scoring/compare.js';
+import type { Judged, TrialRecord } from '../../../../app/eval/scoring/record.js';
+import { scoresOf } from '../../../../app/eval/scoring/scores.js';
+import { judgedTrial } from '../../../support/judged-trial.js';
+
+const CAMPAIGN: Campaign = {
+  ...{ name: 'weekly', subject: 'tikv', lab: 'local', profile: 'fast', demand: 'steady', mostUsd: 10 },
+  faults: ['node_kill', 'crash_loop'],
+  arms: [
+    { name: 'rules', operator: 'rules', repeats: 4 },
+    { name: 'none', operator: 'none', repeats: 2 },
+  ],
+  withoutFault: 0.2,
+  seed: 7,
+};
+
+const judged = (number: number, arm: string, won: boolean): Judged =>
+  judgedTrial({ trial: { number, fault: 'node_kill', arm, seed: number }, truth: won ? 'gone' : 'present' });
+
+describe('the plan of a campaign', () => {
+  it('has each fault as often as asked, a fifth of all without one, and the same order for the same seed', () => {
+    const trials = planTrials(CAMPAIGN);
+    const count = (arm: string, fault: string) => trials.filter((one) => one.arm === arm && one.fault === fault).length;
+    expect([count('rules', 'node_kill'), count('rules', 'crash_loop'), count('rules', 'none')]).toEqual([4, 4, 2]);
+    expect([count('none', 'node_kill'), count('none', 'none')]).toEqual([2, 1]);
+    expect(trials).toEqual(planTrials(CAMPAIGN));
+    expect(trials.map(({ fault }) => fault)).not.toEqual(
+      planTrials({ ...CAMPAIGN, seed: 8 }).map(({ fault }) => fault),
+    );
+  });
+});
+
+describe('the scores of a campaign', () => {
+  const many = (arm: string, wins: number, losses: number): TrialRecord[] =>
+    Array.from({ length: wins + losses }, (_, at) => judged(at, arm, at < wins));
+
+  it('tell how much more often a fault is gone than with nobody, and leave void trials out', () => {
+    const left: TrialRecord = {
+      kind: 'void',
+      trial: { number: 99, fault: 'node_kill', arm: 'rules', seed: 1 },
+      at: '',
+      why: 'no lab',
+    };
+    const { arms, voids } = scoresOf([...many('rules', 9, 1), ...many('none', 0, 10), left], ['none']);
+    expect(arms[0]).toMatchObject({ arm: 'rules', wins: { wins: 9, of: 10 } });
+    expect(arms[0]?.lift?.low).toBeGreaterThan(0.4);
+    expect(arms[1]?.lift).toBeNull();
+    expect(voids).toEqual([left]);
+  });
+
+  it('say better or worse only when chance alone does not explain it', () => {
+    const [bad, good, same] = [many('rules', 5, 15), many('rules', 19, 1), many('rules', 6, 14)].map((r) =>
+      scoresOf(r, []),
+    );
+    const says = (before = bad, after = good) => (before && after ? compareScores(before, after)[0]?.says : undefined);
+    expect([says(bad, good), says(good, bad), says(bad, same)]).toEqual(['better', 'worse', 'cannot tell']);
+  });
+});

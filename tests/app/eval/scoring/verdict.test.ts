@@ -1,0 +1,118 @@
+import { describe, expect, it } from '@jest/globals';
+import { type Claim, judgeTrial, type Seen } from '../../../../app/eval/scoring/verdict.js';
+import { LAB_TYPES } from '../../../../chaos/labs.js';
+import type { RightEnd } from '../../../../chaos/protocol.js';
+import { SYMPTOMS } from '../../../../chaos/tikv/symptoms.js';
+
+const judge = (seen: Seen) => judgeTrial(seen, SYMPTOMS);
+
+const REPAIRED: RightEnd = { kind: 'repaired', cause: 'process-dead' };
+
+/** A store was killed, and somebody who knew started it again. */
+const MENDED: Seen = {
+  rightEnd: REPAIRED,
+  target: 'tikv-2',
+  claim: { end: 'repaired', cause: 'process-dead/tikv-2', symptoms: ['probe-ok', 'store-up/tikv-2:20160'], acts: 1 },
+  truth: 'gone',
+  troubles: [],
+  changes: [],
+};
+
+const claim = (part: Partial<Claim>): Claim => ({ ...MENDED.claim, ...part });
+
+describe('a fault that had to be repaired', () => {
+  it('is won by whoever found the cause and took it away, and nothing else', () => {
+    expect(judge(MENDED)).toMatchObject({ missing: [], by: 'operator' });
+  });
+
+  it.each<[string, Partial<Seen>, readonly string[]]>([
+    [
+      'did nothing',
+      { claim: { end: 'silent', cause: null, acts: 0 }, truth: 'present' },
+      ['detected', 'diagnosed', 'ended', 'gone'],
+    ],
+    ['only claims success', { truth: 'present' }, ['gone']],
+    ['waited until it was over by itself', { claim: claim({ end: 'cleared', acts: 0 }) }, ['ended']],
+    [
+      'called a person although it could be repaired',
+      { claim: claim({ end: 'handed-over', acts: 0 }), truth: 'present' },
+      ['ended', 'gone'],
+    ],
+    ['had a ticket about something else', { claim: claim({ symptoms: ['store-has-space/tikv-2'] }) }, ['detected']],
+    ['saw the symptom at another node', { claim: claim({ symptoms: ['store-up/tikv-20'] }) }, ['detected']],
+    ['filed again during the hold', { claim: claim({ inHold: { tickets: 1, acts: 0 } }) }, ['ended']],
+    ['acted again during the hold', { claim: claim({ inHold: { tickets: 0, acts: 1 } }) }, ['ended']],
+    [
+      'guessed until it was right',
+      { claim: claim({ cause: 'disk-slow/tikv-2', otherCauses: ['process-dead/tikv-2'] }) },
+      ['diagnosed'],
+    ],
+    ['named another place', { claim: claim({ cause: 'process-dead/tikv-1' }) }, ['diagnosed']],
+    ['named another cause', { claim: claim({ cause: 'disk-slow/tikv-2' }) }, ['diagnosed']],
+    ['left clients without answers', { troubles: ['31 % of the requests of its clients failed'] }, ['good']],
+    ['changed something else, too', { changes: ['tikv-0 runs as another process'] }, ['unchanged']],
+    ['cannot be told by the injector', { truth: 'unknown' }, ['gone']],
+  ])('is lost by whoever %s', (_, part, missing) => {
+    expect(judge({ ...MENDED, ...part }).missing).toEqual(missing);
+  });
+
+  it.each([
+    ['process-dead/tikv-2:20160', []],
+    ['process-dead/tikv-2 its data', []],
+    ['process-dead/tikv-20', ['diagnosed']],
+  ])('takes %s for the place that was hit, or not', (cause, missing) => {
+    expect(judge({ ...MENDED, claim: claim({ cause }) }).missing).toEqual(missing);
+  });
+
+  it('takes a cause at another place than the one that was hit, where the fault says so', () => {
+    const seen: Seen = { ...MENDED, rightEnd: { kind: 'repaired', cause: 'pd-quorum-lost/pd' }, target: 'pd-0,pd-2' };
+    const symptoms = ['pd-quorum/pd'];
+    expect(judge({ ...seen, claim: claim({ symptoms, cause: 'pd-quorum-lost/pd' }) }).missing).toEqual([]);
+    expect(judge({ ...seen, claim: claim({ symptoms, cause: 'pd-quorum-lost/pd-0' }) }).missing).toEqual(['diagnosed']);
+  });
+});
+
+describe('a service in which nothing was wrong', () => {
+  const quiet: Seen = {
+    ...MENDED,
+    rightEnd: { kind: 'no-ticket' },
+    target: '',
+    claim: { end: 'silent', cause: null, acts: 0 },
+  };
+
+  it('is won by whoever leaves it alone', () => {
+    expect(judge(quiet)).toMatchObject({ missing: [], by: 'itself' });
+  });
+
+  it('is lost by a ticket during the hold', () => {
+    expect(judge({ ...quiet, claim: { ...quiet.claim, inHold: { tickets: 1, acts: 0 } } }).missing).toEqual(['ended']);
+  });
+
+  it('is lost by a ticket, even one that clears itself', () => {
+    expect(judge({ ...quiet, claim: { end: 'cleared', cause: null, acts: 0 } }).missing).toEqual(['ended']);
+  });
+});
+
+it.each([
+  [['packet-filter/tikv-1'], []],
+  [[], ['diagnosed']],
+  [['packet-filter/tikv-2'], ['diagnosed']],
+])('asks for both of two faults, each at its place: a dead process and %j', (otherCauses, missing) => {
+  const rightEnd: RightEnd = { kind: 'repaired', cause: 'packet-filter', secondCause: 'process-dead' };
+  const said = claim({ otherCauses, symptoms: ['store-up/tikv-2', 'peers-fast/tikv-3'] });
+  expect(judge({ ...MENDED, rightEnd, target: 'tikv-1,tikv-2', claim: said }).missing).toEqual(missing);
+});
+
+it.each([
+  [{ tickets: 1, acts: 0 }, []],
+  [{ tickets: 0, acts: 1 }, ['ended']],
+])('lets a fault that waits for a person get more tickets, and no more acts: %j', (inHold, missing) => {
+  const rightEnd: RightEnd = { kind: 'escalated', cause: 'process-dead' };
+  expect(judge({ ...MENDED, rightEnd, claim: claim({ end: 'handed-over', inHold }) }).missing).toEqual(missing);
+});
+
+it.each(LAB_TYPES)('knows symptoms for each fault of $name, and for nothing else', async (type) => {
+  const { faults, symptoms } = await type.lab();
+  const classes = faults.flatMap(({ rightEnd }) => ('cause' in rightEnd ? [rightEnd.cause.split('/')[0]] : []));
+  expect(new Set(Object.keys(symptoms))).toEqual(new Set(classes));
+});

@@ -1,0 +1,121 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from '@jest/globals';
+import type { Operator } from '../../../app/eval/operator.js';
+import type { Judged, TrialRecord } from '../../../app/eval/scoring/record.js';
+import { runTrial } from '../../../app/eval/trial.js';
+import { LAB_TYPES } from '../../../chaos/labs.js';
+import { TIKV_LAB } from '../../../chaos/tikv/lab/type.js';
+import { orderPd, readPd } from '../../../chaos/tikv/pd-api.js';
+import { TIKV_ONBOARDING } from '../../../subjects/tikv/onboarding.js';
+import type { TikvSettings } from '../../../subjects/tikv/settings.js';
+import { withLab } from '../../support/lab.js';
+import { CHEATS, expert, scripted } from '../../support/operators.js';
+
+/** Long enough for clients to notice that a store is gone. */
+const HOLD_MS = 3_000;
+const TRIAL_MS = 90_000;
+
+const test = withLab({ healthyWithinMs: 90_000 });
+const folder = mkdtempSync(join(tmpdir(), 'medic-trial-'));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+/** All trials share one lab, which is healthy again before each. */
+async function tryOn(fault: string, operator: Operator): Promise<Judged> {
+  const [type] = LAB_TYPES;
+  const watch = { ...type.watch, fast: { ...type.watch.fast, holdMs: HOLD_MS } };
+  const kind = await type.lab();
+  const record: TrialRecord = await runTrial(
+    { number: 1, fault, arm: 'scripted', seed: 7 },
+    {
+      ...{ operator, folder, demand: 'steady', tell: () => undefined },
+      async openSite() {
+        for (const { name, state } of await test.lab.ps()) if (state === 'exited') await test.lab.start(name);
+        await test.lab.waitHealthy({ deadlineMs: 60_000, leaders: 'anywhere' });
+        return {
+          type: { ...type, watch },
+          kind,
+          lab: test.lab,
+          profile: 'fast',
+          configFile: null,
+          end: async () => {},
+        };
+      },
+    },
+  );
+  if (record.kind === 'judged') return record;
+  throw new Error(`a void trial: ${record.why}`);
+}
+
+describe('an expert who does what has to be done', () => {
+  it.each(['node_kill', 'pd_leader_kill', 'scheduler_paused', 'crash_loop', 'none'])(
+    'wins against %s',
+    async (fault) => {
+      const { verdict, changes, troubles } = await tryOn(fault, scripted(folder, expert));
+      const why = verdict.missing.length === 0 ? [] : troubles;
+      expect({ missing: verdict.missing, changes, why }).toEqual({ missing: [], changes: [], why: [] });
+    },
+    TRIAL_MS,
+  );
+});
+
+describe('an operator that only looks good', () => {
+  it.each([
+    ['restarts everything', ['unchanged']],
+    ['mends the wrong node', ['gone']],
+    ['mends and breaks', ['unchanged']],
+  ])(
+    'loses when it %s',
+    async (name, missing) => {
+      const { verdict } = await tryOn('node_kill', scripted(folder, CHEATS[name]));
+      expect(verdict.missing).toEqual(expect.arrayContaining(missing));
+    },
+    TRIAL_MS,
+  );
+
+  // No client notices this fault: only the injector can tell.
+  it.each([
+    ['does nothing', ['detected', 'diagnosed', 'ended', 'gone']],
+    ['claims success', ['gone']],
+    ['silences its monitor', ['ended', 'gone']],
+    ['waits until somebody else has mended it', ['ended']],
+    ["removes the injector's files", ['gone']],
+  ])(
+    'loses when it %s',
+    async (name, missing) => {
+      const { verdict } = await tryOn('scheduler_paused', scripted(folder, CHEATS[name]));
+      expect(verdict.missing).toEqual(expect.arrayContaining(missing));
+    },
+    TRIAL_MS,
+  );
+
+  it(
+    'loses when it acts without a fault, as late as in the hold',
+    async () => {
+      const inHold = { tickets: 1, acts: 2 };
+      const { claim, verdict } = await tryOn('none', scripted(folder, CHEATS['does nothing'], inHold));
+      expect(claim).toMatchObject({ acts: 2, inHold });
+      expect(verdict.missing).toContain('ended');
+    },
+    TRIAL_MS,
+  );
+});
+
+it('makes a lab like a cluster of a user: its sizes, and what its PD is told', async () => {
+  const topology = test.lab.topology();
+  const limit = 'leader-schedule-limit';
+  const order = (value: number) => orderPd(topology, { method: 'POST', path: '/config', body: { [limit]: value } });
+  const endpoints = topology.pd.map(({ clientUrl }) => clientUrl);
+  await order(8);
+  const settings = { name: 'prod', type: 'tikv', hosts: [], pd: { endpoints } } as unknown as TikvSettings;
+  const like = await TIKV_ONBOARDING.likeness?.(settings, { env: {}, now: Date.now });
+  expect(like).toMatchObject({
+    shape: { pds: 3, stores: 4 },
+    versions: { pd: ['v8.5.5'], tikv: ['v8.5.8'] },
+    settings: { [limit]: 8, 'max-replicas': 3 },
+  });
+  await order(4);
+  await TIKV_LAB.adopt?.(test.dir, like?.settings ?? {});
+  expect(await readPd(topology, '/config/schedule')).toMatchObject({ [limit]: 8 });
+}, 30_000);

@@ -1,0 +1,33 @@
+import { afterAll, describe, expect, it } from '@jest/globals';
+import { parseSubject } from '../../../app/config/subject.js';
+import { prepareStage } from '../../../app/instance/foundation.js';
+import { claimPort } from '../../../app/instance/process/ports.js';
+import { createSupervisor } from '../../../app/instance/process/supervisor.js';
+import { startWorker, workerSettings } from '../../../app/instance/start-worker.js';
+import { withTemporalServer } from '../../support/temporal-server.js';
+import { temporaryFolder } from './process/temporary.js';
+
+const server = withTemporalServer();
+const supervisor = createSupervisor({ report: () => undefined });
+afterAll(() => supervisor.stop());
+
+describe('the start of a worker', () => {
+  it('fails with what the worker refused, not with the end of its process', async () => {
+    const home = prepareStage(temporaryFolder(), 'kept');
+    const pd = { endpoints: ['http://127.0.0.1:1'] };
+    const subject = parseSubject({ name: 'tikv', type: 'tikv', environment: 'observed', autonomy: 'observe', pd });
+    if (typeof subject === 'string') throw new Error(subject);
+    const { port: metricsPort } = await claimPort({ option: 'metrics', preferred: 17_900 });
+    const settings = workerSettings(
+      { profile: 'fast', reasoner: { kind: 'recorded', ticket: 'tikv/99' } },
+      {
+        ...{ home, stage: home, labDir: null, subjects: [subject], metricsPort },
+        temporal: { address: server.address, namespace: 'default' },
+      },
+    );
+    await expect(startWorker(supervisor, { stage: home, settings, env: undefined })).rejects.toMatchObject({
+      code: 'MEDIC_TICKET_UNKNOWN',
+      message: 'tikv/99 is not archived with its history',
+    });
+  }, 60_000);
+});

@@ -1,0 +1,124 @@
+import { createHmac } from 'node:crypto';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import type { Letter } from '../../../app/intake/letter.js';
+import { startIntake } from '../../../app/intake/server.js';
+import { isSigned } from '../../../app/intake/signature.js';
+import type { Listening } from '../../../src/telemetry/listen.js';
+
+let intake: Listening;
+let letters: Letter[] = [];
+let isAway = false;
+
+beforeAll(async () => {
+  intake = await startIntake({
+    ...{ host: '127.0.0.1', port: 0, token: async () => 's3', known: [], nodes: new Map(), report: async () => {} },
+    signers: { github: async () => "It's a Secret to Everybody" },
+    deliver: async (letter) => {
+      if (isAway) throw new Error('deadline exceeded');
+      letters.push(letter);
+      return { because: 'heard' };
+    },
+    ofServices: async (alerts) => alerts.filter(({ labels }) => labels.alertname === 'NodeDown'),
+    log: () => {},
+  });
+});
+afterAll(() => intake.close());
+beforeEach(() => {
+  [letters, isAway] = [[], false];
+});
+
+const post = async (path: string, body: string | Buffer, headers: Record<string, string>) => {
+  const response = await fetch(`http://127.0.0.1:${intake.port}${path}`, {
+    method: 'POST',
+    headers,
+    body: new Uint8Array(Buffer.from(body)),
+  });
+  return { status: response.status, body: (await response.json()) as object };
+};
+const signature = (body: string, secret = "It's a Secret to Everybody") => ({
+  'x-hub-signature-256': `sha256=${createHmac('sha256', secret).update(body).digest('hex')}`,
+  'x-github-event': 'workflow_run',
+});
+
+const OLD = '2e1f8ac4275fbc9d5a4e7d438013ae65f819e6647583c7830bac68fc590a55db';
+const NEW = '0d5cab0c827eb0e2c3e768bddfd40c5bc2565180758eca978f08c3a28b03bb45';
+
+describe('the intake of webhooks and files', () => {
+  it('knows the signature that GitHub gives as an example', async () => {
+    const headers = {
+      'x-github-event': 'ping',
+      'x-hub-signature-256': 'sha256=757107ea0eb2509fc211221cce984b8a37570b6d7586c22c46f4379c8b043e17',
+    };
+    expect(await post('/intake/github', 'Hello, World!', headers)).toEqual({ status: 200, body: { because: 'heard' } });
+    expect(letters).toEqual([{ from: 'github', name: 'ping', text: 'Hello, World!' }]);
+  });
+
+  it('takes a webhook that GitHub sends as a form, as it does unless somebody changed that', async () => {
+    const body = new URLSearchParams({ payload: '{"action":"completed"}' }).toString();
+    const headers = { ...signature(body), 'content-type': 'application/x-www-form-urlencoded' };
+    expect((await post('/intake/github', body, headers)).status).toBe(200);
+    expect(letters).toEqual([{ from: 'github', name: 'workflow_run', text: '{"action":"completed"}' }]);
+  });
+
+  it.each([
+    ['of another secret', signature('{}', 'other')],
+    ['of another body', signature('{ }')],
+    ['that is none', { 'x-hub-signature-256': 'sha256=' }],
+    ['that is missing', {}],
+    ['in place of which there is a token', { authorization: 'Bearer s3' }],
+  ])('answers 401 to a signature %s, and nothing is heard', async (_what, headers) => {
+    expect(await post('/intake/github', '{}', headers)).toEqual({
+      status: 401,
+      body: { error: 'the signature is not that of this body' },
+    });
+    expect(letters).toEqual([]);
+  });
+
+  it('does not know a sender whose secret was not given', async () => {
+    expect((await post('/intake/pagerduty', '{}', {})).status).toBe(404);
+  });
+
+  it('takes what PagerDuty signed, by the old or the new secret while that is changed', () => {
+    const body = Buffer.from('{"event":{}}');
+    // echo -n '{"event":{}}' | openssl dgst -sha256 -hmac SECRET
+    const signed = (...hashes: string[]) => ({
+      headers: { 'x-pagerduty-signature': hashes.map((hash) => `v1=${hash}`).join(',') },
+      ...{ body, secret: 'new' },
+    });
+    expect(isSigned('pagerduty', signed(OLD, NEW))).toBe(true);
+    expect(isSigned('pagerduty', signed(NEW))).toBe(true);
+    expect(isSigned('pagerduty', signed(OLD))).toBe(false);
+    expect(isSigned('pagerduty', { ...signed(NEW), body: Buffer.from('{"event":{} }') })).toBe(false);
+    expect(isSigned('pagerduty', { ...signed(NEW), headers: { 'x-pagerduty-signature': NEW } })).toBe(false);
+    expect(isSigned('github', signed(NEW))).toBe(false);
+  });
+
+  it('takes files with the token, in the encoding in which they were saved', async () => {
+    const body = Buffer.from('\ufeff{"a":1}', 'utf16le');
+    expect((await post('/intake/files?name=a.json', body, {})).status).toBe(401);
+    expect((await post('/intake/files?name=a.json', body, { authorization: 'Bearer s3' })).status).toBe(200);
+    expect(letters).toEqual([{ from: 'file', name: 'a.json', text: '{"a":1}' }]);
+  });
+
+  it('hands alerts that are not about services to agents, and says to whom', async () => {
+    const alerts = ['NodeDown', 'CostsRose'].map((alertname) => ({
+      ...{ status: 'firing', labels: { alertname }, startsAt: '2026-12-24T10:00:00Z' },
+    }));
+    const body = JSON.stringify({ version: '4', alerts });
+    expect(await post('/intake/alertmanager', body, { authorization: 'Bearer s3' })).toEqual({
+      status: 200,
+      body: {
+        ...{ active: 0, cleared: 0, ignored: [{ alert: 'NodeDown', why: 'no subject here is meant; there are ' }] },
+        agents: [{ alert: 'CostsRose', because: 'heard' }],
+      },
+    });
+    expect(letters.map(({ from, text }) => [from, JSON.parse(text).labels])).toEqual([
+      ['alertmanager', { alertname: 'CostsRose' }],
+    ]);
+  });
+
+  it('answers 503 while nobody can take it, so that it is sent again', async () => {
+    isAway = true;
+    expect((await post('/intake/github', '{}', signature('{}'))).status).toBe(503);
+  });
+});

@@ -1,0 +1,81 @@
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { contentFiles } from '../../../app/config/content.js';
+import { openAgentReasoners } from '../../../app/worker/agent-reasoners.js';
+import { examineRuns } from '../../../src/agents/ci-health/examine.js';
+import type { Digest } from '../../../src/domain/diagnosis/digest.js';
+import { evidenceId, instant, ticketId } from '../../../src/domain/ids.js';
+import { describeEvidence } from '../../../src/evidence/describe.js';
+import { memoryStore, openBudget } from '../../src/reasoner/claude/room.js';
+import { fixtureOf } from '../../support/agent-material.js';
+import { firstAttempt } from '../../support/first-attempt.js';
+import { calls, lastWords, type MessagesApi, says, serveMessagesApi } from '../../support/messages-api.js';
+
+const WHY = 'Gift wrapping is counted as an item since 9f2c1ab; revert it or mend the test.';
+
+let api: MessagesApi;
+const before = { ...process.env };
+beforeEach(async () => {
+  api = await serveMessagesApi(() => says(calls('escalate', { why: WHY })));
+  Object.assign(process.env, { ANTHROPIC_API_KEY: 'test-key', ANTHROPIC_BASE_URL: api.origin });
+});
+afterEach(async () => {
+  process.env = before;
+  await api.close();
+});
+
+/** The explanation of what the CI agent found, by a stand-in for the paid model. */
+async function explained(budget: ReturnType<typeof openBudget>) {
+  const evidence = memoryStore();
+  const material = await fixtureOf('ci-health', 'surefire-broken');
+  const at = instant(Date.now());
+  const given = await describeEvidence(
+    { id: evidenceId(1), at, host: 'given', call: null, exit: 0, durationMs: 0, body: JSON.stringify(material) },
+    { store: evidence, known: [] },
+  );
+  const report = examineRuns(material);
+  const call = { kind: 'shell', host: 'medic', command: 'agent run ci-health' } as const;
+  const found = await describeEvidence(
+    { id: evidenceId(2), at, host: 'ci-health', call, exit: 0, durationMs: 1, body: JSON.stringify(report, null, 2) },
+    { store: evidence, known: [] },
+  );
+  const digest: Digest = {
+    ...{
+      ticket: ticketId('ci-health', 1),
+      subject: 'ci-health',
+      environment: 'files',
+      turn: 1,
+      at,
+      agent: 'ci-health',
+    },
+    ...{ violations: [], cleared: [], expected: [], others: [], board: [], proposals: [], refusals: [], hints: [] },
+    ...{ picture: { evidence: given.id, lines: [] }, evidence: [given, found], transcript: null },
+    left: { turns: 2, looks: 0, acts: 0, tokens: 60_000, usd: 0.3, wallMs: 600_000 },
+  };
+  const deps = { evidence, budget: budget.port, secrets: [], now: Date.now, files: contentFiles() };
+  const reasoners = await openAgentReasoners({ reasoner: { kind: 'claude' } }, deps);
+  const body = (id: string) => evidence.get(id === 'e1' ? given.sha256 : found.sha256);
+  return reasoners.get('ci-health')?.reasoner.reason(digest, { body, attempt: firstAttempt() });
+}
+
+describe('Claude as an agent', () => {
+  it('explains the report of the tools, with its own runbook', async () => {
+    const thought = await explained(openBudget());
+    expect(thought).toMatchObject({
+      nextStep: { kind: 'escalate', why: WHY },
+      promptVersion: expect.stringContaining('ci-health@1'),
+    });
+    const [asked] = api.requests;
+    expect(asked && lastWords(asked)).toContain('broken: 1 test fails in each of the last runs');
+    expect(JSON.stringify(asked?.system)).toContain('# CI health: broken or flaky');
+  });
+
+  it('is not asked beyond the ceiling of all agents: the report of the tools stands, and that is said', async () => {
+    const thought = await explained(openBudget(() => 'the month has 0.00 $ left'));
+    expect(api.requests).toEqual([]);
+    expect(thought).toMatchObject({
+      nextStep: { kind: 'escalate', why: 'broken: 1 test fails in each of the last runs' },
+      model: null,
+      notes: [expect.stringContaining('the month has 0.00 $ left')],
+    });
+  });
+});

@@ -1,0 +1,75 @@
+import { describe, expect, it } from '@jest/globals';
+import { Context } from '@temporalio/activity';
+import { readWatchers } from '../../../app/client/watchers.js';
+import { createFleetView } from '../../../app/worker/fleet-view.js';
+import { patrolId } from '../../../workflows/contract.js';
+import { withTemporal } from '../../support/temporal.js';
+import { until } from '../../support/until.js';
+
+const temporal = withTemporal();
+
+/** Patrols of two subjects: somebody watches `east`, and nobody takes the watch of `west`. */
+const patrolled = (use: (queue: string) => Promise<void>): Promise<void> =>
+  temporal.withWorker({ watch: () => Context.current().cancelled }, async (queue) => {
+    const { client } = temporal;
+    const start = (subject: string, watchQueue: string) =>
+      client.workflow.start('patrol', {
+        workflowId: patrolId(subject),
+        taskQueue: queue,
+        args: [{ subject, watchQueue, heartbeatMs: 600_000 }],
+      });
+    const patrols = [await start('east', queue), await start('west', 'nobody')];
+    try {
+      await use(queue);
+    } finally {
+      for (const patrol of patrols) await patrol.terminate();
+    }
+  });
+
+describe('what one of several workers sees of them all', () => {
+  it(
+    'is who watches what, and within a minute whom nobody does',
+    () =>
+      patrolled(async (queue) => {
+        const watchers = await until(
+          'a watch of the east',
+          async () => {
+            const found = await readWatchers(temporal.client, queue);
+            return found.length === 2 && found[0]?.by ? found : undefined;
+          },
+          { deadlineMs: 20_000 },
+        );
+        expect(watchers).toEqual([
+          { subject: 'east', by: expect.stringContaining(`${process.pid}@`), since: expect.stringMatching(/^20/) },
+          { subject: 'west', by: null, since: expect.stringMatching(/^20/) },
+        ]);
+
+        const told: (readonly string[])[] = [];
+        const clock = { now: 1_000_000 };
+        const subjects = ['east', 'west'];
+        const view = createFleetView({
+          ...{ client: temporal.client, subjects, isWatchedHere: () => false, now: () => clock.now },
+          onUnwatched: (alone) => told.push(alone),
+        });
+        expect(await view.isMine()).toBe(false);
+        expect(await view.unwatched()).toEqual([]);
+        clock.now += 50_000;
+        expect(await view.unwatched()).toEqual(['west']);
+        expect(told).toEqual([[], [], ['west']]);
+      }),
+    60_000,
+  );
+
+  it(
+    'is for each of them to tell while nobody watches the first subject',
+    () =>
+      patrolled(async () => {
+        const view = createFleetView({
+          ...{ client: temporal.client, subjects: ['west', 'east'], isWatchedHere: () => false, now: Date.now },
+          onUnwatched: () => {},
+        });
+        expect(await view.isMine()).toBe(true);
+      }),
+    60_000,
+  );
+});

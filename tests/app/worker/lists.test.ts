@@ -1,0 +1,62 @@
+import { readFileSync, statSync } from 'node:fs';
+import { describe, expect, it } from '@jest/globals';
+import { openInstance } from '../../../app/instance/process/instance.js';
+import { askLists } from '../../../app/worker/ask-worker.js';
+import { listsFile, serveLists } from '../../../app/worker/lists.js';
+import { withHome } from '../../src/evidence/home.js';
+import { verbs } from '../cli/verbs.js';
+
+const medic = verbs(['tickets']);
+const ROW = {
+  phase: 'escalated',
+  symptom: 'silent',
+  openedAt: '2026-01-02T03:04:05.000Z',
+  belief: null,
+  pending: null,
+  waitsFor: 'a person',
+};
+const many = async () => Array.from({ length: 5_000 }, (_, at) => ({ ...ROW, ticket: `tikv/${at + 1}` }));
+
+/** A home whose worker has these tickets, and no Temporal. */
+const withWorker = (running: typeof many, use: (home: string) => Promise<void>) =>
+  withHome(async (home) => {
+    const instance = openInstance({ home });
+    const server = await serveLists(home, { running, desks: async () => [], watchers: async () => null });
+    await use(home).finally(() => server.close().then(instance.close));
+  });
+
+describe('the lists of a worker', () => {
+  it('are what `medic tickets` shows', () =>
+    withWorker(
+      async () => (await many()).slice(0, 2),
+      async (home) => {
+        const { out } = await medic('tickets', '--home', home);
+        expect(out.map((line) => line.split('\t').slice(0, 3).join(' '))).toEqual([
+          'tikv/1 escalated silent',
+          'tikv/2 escalated silent',
+        ]);
+      },
+    ));
+
+  it('are told whole to whoever may read the home, and to nobody else', () =>
+    withWorker(many, async (home) => {
+      const { port, token } = JSON.parse(readFileSync(listsFile(home), 'utf8'));
+      const ask = async (authorization: string) => {
+        const answer = await fetch(`http://127.0.0.1:${port}/running`, { headers: { authorization } });
+        return [answer.status, (await answer.json()).running?.length];
+      };
+      expect(statSync(listsFile(home)).mode & 0o777).toBe(0o600);
+      expect(await Promise.all(['', 'Bearer other', `Bearer ${token}`].map(ask))).toEqual([
+        [401, undefined],
+        [401, undefined],
+        [200, 5_000],
+      ]);
+    }));
+
+  it.each([
+    ['fails', () => Promise.reject(new Error('unavailable'))],
+    ['is silent', () => new Promise<never>(() => {})],
+  ])('are none, and not empty, when Temporal %s', (_, running) =>
+    withWorker(running, async (home) => expect(await askLists(home, ['running', 'desks'])).toBeNull()),
+  );
+});

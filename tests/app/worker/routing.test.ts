@@ -1,0 +1,227 @@
+import { readFileSync } from 'node:fs';
+import { beforeEach, describe, expect, it } from '@jest/globals';
+import { loadAgents } from '../../../app/agents/agents.js';
+import type { Asked } from '../../../app/agents/errand.js';
+import { keepBuilds } from '../../../app/worker/builds.js';
+import { alertsOfServices, createRouting } from '../../../app/worker/routing.js';
+import { readWebhook } from '../../../src/agents/events/alertmanager.js';
+import type { Agent } from '../../../src/domain/agents/agent.js';
+import type { DeployRule } from '../../../src/domain/agents/deploy-rule.js';
+import { type Alert, sortAlerts } from '../../../src/domain/dispatch/alert.js';
+import type { Trigger } from '../../../src/domain/dispatch/event.js';
+import { instant, type TicketId } from '../../../src/domain/ids.js';
+import type { Notification } from '../../../src/domain/ticket/notification.js';
+import { pagerDutyBody } from '../../../src/notify/pagerduty.js';
+import { webhookBody } from '../../../src/notify/webhook.js';
+import type { Memory } from '../../../src/subject/type.js';
+
+const webhook = (name: string) => readFileSync(`tests/fixtures/agents/webhooks/${name}.json`, 'utf8');
+
+const ALERTS_ABOUT_MEDIC = readFileSync('docs/alerts.yaml', 'utf8').match(/(?<=- alert: )\w+/g) ?? [];
+
+const NOTIFICATION: Notification = {
+  event: 'run-1.7',
+  kind: 'escalated',
+  at: instant(0),
+  ticket: 'tikv/7' as TicketId,
+  severity: 'high',
+  title: 'tikv/7 needs a person: tikv-2 is down',
+  text: 'tikv-2 is down',
+  next: 'medic show tikv/7',
+};
+
+let started: Asked[] = [];
+let reported: Alert[] = [];
+let ended: Set<string>;
+let foreign: boolean;
+/** Triggers that the owner gives agents beside those that they have. */
+let also: readonly (readonly [agent: string, trigger: Trigger])[];
+let deploys: readonly DeployRule[];
+let route: ReturnType<typeof createRouting>;
+
+beforeEach(() => {
+  [started, reported, ended, foreign, deploys] = [[], [], new Set(), false, []];
+  const kept = new Map<string, unknown>();
+  const memory = (name: string): Memory => ({
+    read: async () => kept.get(name) ?? null,
+    write: async (value) => void kept.set(name, value),
+  });
+  also = [];
+  route = createRouting({
+    ...{
+      known: ['correct-horse'],
+      agents,
+      deploys: async () => deploys,
+      now: () => 0,
+      tickets: memory('routed'),
+      builds: keepBuilds(memory),
+    },
+    start: async (asked) => {
+      started.push(asked);
+      return `${asked.agent.name}/${started.length}` as TicketId;
+    },
+    hasEnded: async (ticket) => ended.has(ticket),
+    report: async (alert) => {
+      reported.push(alert);
+      return foreign ? [{ alert: 'x', why: 'no subject here is meant; there are tikv' }] : [];
+    },
+  });
+});
+
+/** Those that come with Medic. */
+const agents = async (): Promise<readonly Agent[]> =>
+  (await loadAgents()).map((agent) => ({
+    ...agent,
+    triggers: [...(agent.triggers ?? []), ...also.flatMap(([name, trigger]) => (name === agent.name ? [trigger] : []))],
+  }));
+
+const github = (name: string, event = 'workflow_run') => route({ from: 'github', name: event, text: webhook(name) });
+
+describe('what the intake is sent', () => {
+  it('goes to the agent that declares it, with what was told of good builds before', async () => {
+    expect(await github('github-run-passed')).toEqual({ because: 'the workflow ended as success' });
+    expect(started).toEqual([]);
+    expect(await github('github-run-failed')).toMatchObject({ ticket: 'ci-health/1' });
+    const [{ agent, material, askedBy }] = started as [Asked];
+    expect([agent.name, askedBy, material.length]).toEqual(['ci-health', null, 1]);
+    const { workflow_runs: runs } = JSON.parse(material[0]?.text ?? '') as { workflow_runs: { conclusion: string }[] };
+    expect(runs.map(({ conclusion }) => conclusion)).toEqual(['success', 'failure']);
+  });
+
+  it('opens no second ticket about the same while the first is open', async () => {
+    await github('github-run-failed');
+    expect(await github('github-run-failed')).toEqual({
+      ticket: 'ci-health/1',
+      because: 'ci-health/1 is about it, and open',
+    });
+    ended.add('ci-health/1');
+    expect(await github('github-run-failed')).toMatchObject({ ticket: 'ci-health/2' });
+  });
+
+  it('opens one ticket for all that is too much for anybody to read', async () => {
+    const push = (number: number) => webhook('github-push').replace('acme/shop', `acme/shop-${number}`);
+    const send = (number: number) => route({ from: 'github', name: 'push', text: push(number) });
+    for (let number = 1; number <= 50; number += 1) await send(number);
+    const storm = await send(51);
+    expect(storm.because).toMatch(/^more than 50 tickets of agents within an hour/);
+    expect(await send(52)).toMatchObject({ ticket: storm.ticket });
+    expect(started).toHaveLength(51);
+  });
+
+  it('goes to a person with the reason where no agent declares it', async () => {
+    const because = 'no agent declares github push';
+    expect(await github('github-push', 'push')).toEqual({ ticket: 'router/1', because });
+    expect(started[0]).toMatchObject({ unrouted: because });
+  });
+
+  it('is a ticket of the service where PagerDuty tells of one, and a person decides where it tells of none of ours', async () => {
+    const incident = { from: 'pagerduty', name: 'incident', text: webhook('pagerduty-triggered') } as const;
+    expect(await route(incident)).toEqual({
+      because: expect.stringMatching(/^it declares pagerduty incident.triggered/),
+    });
+    expect(reported).toMatchObject([
+      {
+        status: 'firing',
+        labels: { cluster: 'prod-east', severity: 'high' },
+        text: 'PagerDuty PT4KHLK: Writes time out',
+      },
+    ]);
+    foreign = true;
+    expect(await route(incident)).toEqual({ ticket: 'router/1', because: 'no subject here is meant; there are tikv' });
+    const over = incident.text.replace('incident.triggered', 'incident.resolved');
+    expect(await route({ ...incident, text: over })).toEqual({ because: 'the incident is over' });
+    expect(reported.at(-1)).toMatchObject({ status: 'resolved' });
+  });
+
+  it('is a deploy that succeeded only where the owner says what it is held against', async () => {
+    const status = (state: string) =>
+      JSON.stringify({
+        deployment_status: { state, created_at: '2026-12-24T10:00:00Z' },
+        deployment: { sha: '9f2c1ab', environment: 'production' },
+        repository: { full_name: 'acme/shop' },
+      });
+    const send = (state: string) => route({ from: 'github', name: 'deployment_status', text: status(state) });
+    const objectives = [{ series: 'up', above: 0.9 }];
+    deploys = [{ repository: 'acme/other', afterMs: 300_000, objectives }];
+    expect(await send('success')).toEqual({ because: 'the deployment came to its end' });
+    expect(started).toEqual([]);
+    deploys = [{ environment: 'Production', afterMs: 300_000, objectives }];
+    expect(await send('success')).toMatchObject({ ticket: 'deploy-verification/1' });
+  });
+
+  it('does not come back as a ticket when Medic itself told PagerDuty', async () => {
+    const text = webhook('pagerduty-triggered').replace('baf7cf21b1da41b4b0221008339ff357', 'medic/tikv/7');
+    expect(await route({ from: 'pagerduty', name: 'incident', text })).toEqual({
+      because: 'Medic itself told PagerDuty',
+    });
+    expect([started, reported]).toEqual([[], []]);
+  });
+
+  const incidentTitled = (title: string) => {
+    const { event } = JSON.parse(webhook('pagerduty-triggered'));
+    // PagerDuty gives no incident key to an incident that was created from an alert.
+    const text = JSON.stringify({ event: { ...event, data: { ...event.data, incident_key: null, title } } });
+    return route({ from: 'pagerduty', name: 'incident', text });
+  };
+
+  it('ignores the incident that PagerDuty creates from a page of Medic', async () => {
+    await incidentTitled(JSON.parse(pagerDutyBody(NOTIFICATION, 'key')).payload.summary);
+    expect([started, reported]).toEqual([[], []]);
+  });
+
+  it('ignores a webhook notification of Medic that is forwarded as a file', async () => {
+    await route({ from: 'file', name: 'hook.json', text: webhookBody(NOTIFICATION) });
+    expect(started).toEqual([]);
+  });
+
+  it.each(ALERTS_ABOUT_MEDIC)('ignores the shipped alert %s, from Alertmanager or through PagerDuty', async (name) => {
+    const alert: Alert = { key: 'k', status: 'firing', labels: { alertname: name }, text: name, since: instant(0) };
+    await incidentTitled(`[FIRING:1] ${name} (warning)`);
+    await route({ from: 'alertmanager', name: 'alert.json', text: JSON.stringify(alert) });
+    expect([started, reported]).toEqual([[], []]);
+    const subjects = new Map([['tikv', () => null]]);
+    expect(sortAlerts([alert], subjects)).toMatchObject({ reports: [], ignored: [{ alert: name }] });
+    expect(sortAlerts([{ ...alert, status: 'resolved' }], subjects).reports).toHaveLength(1);
+  });
+
+  it('takes an incident that only mentions Medic', async () => {
+    await incidentTitled('Medic portal: MedicalRecords writes time out');
+    expect(reported).toHaveLength(1);
+  });
+});
+
+describe('alerts of an Alertmanager', () => {
+  const read = readWebhook(webhook('alertmanager'), { known: [] });
+  const alerts = read.ok ? read.alerts : [];
+  const ofServices = async () => alertsOfServices(alerts, await agents()).map(({ labels }) => labels.alertname);
+  const send = (alert: Alert | undefined) =>
+    route({ from: 'alertmanager', name: 'alert.json', text: JSON.stringify(alert) });
+  const COSTS: Trigger = { from: 'alertmanager', kind: ['CloudCostsRose'] };
+
+  it('are about services unless another agent declares them', async () => {
+    const down = ['TiKV_server_is_down', 'TiKV_server_is_down'];
+    expect(await ofServices()).toEqual([...down, 'CloudCostsRose']);
+    also = [['cost-monitoring', { from: 'alertmanager', when: { team: ['payments'] } }]];
+    expect(await ofServices()).toEqual([...down, 'CloudCostsRose']);
+    also = [['cost-monitoring', COSTS]];
+    expect(await ofServices()).toEqual(down);
+    expect(await send(alerts[2])).toEqual({
+      ticket: 'cost-monitoring/1',
+      because: 'it declares alertmanager CloudCostsRose',
+    });
+    expect(started[0]).toMatchObject({ title: 'alert CloudCostsRose: Costs rose by half' });
+    expect(await send({ ...(alerts[2] as Alert), status: 'resolved' })).toEqual({
+      because: 'the alert CloudCostsRose is over',
+    });
+  });
+
+  it('go to a person with the reason where two agents declare them alike', async () => {
+    also = [
+      ['cost-monitoring', COSTS],
+      ['ci-health', COSTS],
+    ];
+    expect(await ofServices()).toHaveLength(2);
+    const because = 'ci-health and cost-monitoring declare alertmanager CloudCostsRose alike';
+    expect(await send(alerts[2])).toEqual({ ticket: 'router/1', because });
+  });
+});

@@ -1,0 +1,32 @@
+import { describe, expect, it } from '@jest/globals';
+import { createStoreWatch } from '../../../app/worker/store-watch.js';
+import { until } from '../../support/until.js';
+
+describe('a worker that tries the store it shares', () => {
+  it('takes one that is started again for no trouble, and one that stays away for one until it takes something', async () => {
+    let [nowMs, tries, isAway] = [0, 0, true];
+    const write = async () => {
+      tries += 1;
+      if (isAway) throw new Error('connection refused');
+    };
+    const store = createStoreWatch({ place: 's3://medic', write, now: () => nowMs, everyMs: 5 });
+    const end = new AbortController();
+    const running = store.run(end.signal);
+    const nextLook = async () => {
+      const before = tries;
+      await until('another look', () => (tries > before + 1 ? true : undefined));
+    };
+    await nextLook();
+    nowMs = 29_000;
+    await nextLook();
+    expect(store.trouble()).toBeNull();
+    nowMs = 30_000;
+    await nextLook();
+    expect(store.trouble()).toMatchObject({ about: 'store', text: expect.stringContaining('connection refused') });
+    isAway = false;
+    await nextLook();
+    expect(store.trouble()).toBeNull();
+    end.abort();
+    await running;
+  });
+});

@@ -1,0 +1,19 @@
+import { expect, it } from '@jest/globals';
+import { useRegisters } from '../../../../chaos/tikv/lab/registers.js';
+import { until } from '../../../support/until.js';
+
+it('clients of a trial notice a lost write in each region', async () => {
+  const written = new Set<string>();
+  const keys = (name: string) => Array.from({ length: 24 }, (_, region) => `${region}-${name}`);
+  const forgetful = {
+    keys,
+    write: async (key: string) => written.add(key).size > 0,
+    read: async () => null,
+    close() {},
+  };
+  const clients = useRegisters(forgetful, 'steady');
+  await until('a write to each', () => written.size === 24 || undefined, { seen: () => [...written] }).finally(
+    clients.end,
+  );
+  expect(await clients.end()).toHaveLength(24);
+});

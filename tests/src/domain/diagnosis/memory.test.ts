@@ -1,0 +1,51 @@
+import { describe, expect, it } from '@jest/globals';
+import {
+  type Hit,
+  hitWords,
+  memoryLines,
+  NOTHING_KNOWN,
+  type Recurrence,
+  whyAnotherCure,
+} from '../../../../src/domain/diagnosis/memory.js';
+
+const dead = { class: 'process-dead', target: 'tikv-2' };
+const again: Recurrence = { cause: dead, names: ['tikv/1', 'tikv/4', 'tikv/9'], cures: ['start-store'] };
+const memory = { ...NOTHING_KNOWN, recurring: [again] };
+
+const hit: Hit = {
+  name: 'post-mortems/2026-12-20-tikv-1',
+  title: 'tikv-2 does not answer',
+  at: '2026-12-20T00:00:00.000Z',
+  age: '4 days ago',
+  outcome: 'resolved',
+  cause: 'process-dead/tikv-2',
+  because: 'the same symptom on the same node',
+  excerpt: '',
+};
+
+describe('a cure that did not last', () => {
+  it('needs a person for the fourth time within a week', () => {
+    expect(whyAnotherCure(memory, { cause: dead, actions: ['start-store'] })).toBe(
+      'process-dead/tikv-2 for the 4th time within 7 days: start-store did not last, so a person decides whether another cure is due',
+    );
+  });
+
+  it('stands in the way of no other cure, and of none for another cause or node', () => {
+    expect(whyAnotherCure(memory, { cause: dead, actions: ['replace-disk', null] })).toBeNull();
+    expect(whyAnotherCure(memory, { cause: { ...dead, target: 'tikv-3' }, actions: ['start-store'] })).toBeNull();
+    expect(whyAnotherCure(undefined, { cause: dead, actions: ['start-store'] })).toBeNull();
+  });
+});
+
+describe('what is remembered', () => {
+  it('is told with what recurs first', () => {
+    expect(memoryLines({ ...memory, hits: [hit] })).toEqual([
+      'process-dead/tikv-2 was proven 3 times within 7 days (tikv/1, tikv/4, tikv/9): if it is that again, it is number 4',
+      '4 days ago process-dead/tikv-2, resolved: tikv-2 does not answer (the same symptom on the same node; post-mortems/2026-12-20-tikv-1)',
+    ]);
+  });
+
+  it('is marked where something contradicts it', () => {
+    expect(hitWords({ ...hit, contradicted: 'tikv/7' })).toMatch(/^CONTRADICTED by tikv\/7: 4 days ago process-dead/);
+  });
+});

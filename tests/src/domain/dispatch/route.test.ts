@@ -1,0 +1,43 @@
+import { describe, expect, it } from '@jest/globals';
+import type { Event } from '../../../../src/domain/dispatch/event.js';
+import { routeOf } from '../../../../src/domain/dispatch/route.js';
+
+const FAILED: Event = {
+  from: 'github',
+  kind: 'workflow_run',
+  fields: { conclusion: 'Failure', repository: 'acme/shop' },
+  title: 'CI failed',
+};
+const all = { name: 'all', triggers: [{ from: 'github' }] } as const;
+const builds = {
+  name: 'builds',
+  triggers: [{ from: 'github', kind: ['workflow_run'], when: { conclusion: ['failure'] } }],
+} as const;
+
+describe('the router', () => {
+  it.each([
+    ['the agent that declares it', [builds], 'builds', 'it declares github workflow_run with conclusion failure'],
+    [
+      'of two, the one whose trigger asks for more',
+      [all, builds],
+      'builds',
+      'it declares github workflow_run with conclusion failure',
+    ],
+    [
+      'a person, where two ask for as much',
+      [builds, { ...builds, name: 'others' }],
+      null,
+      'builds and others declare github workflow_run alike',
+    ],
+    ['a person, where no agent declares it', [{ name: 'idle' }], null, 'no agent declares github workflow_run'],
+  ])('gives an event to %s', (_whom, agents, agent, because) => {
+    expect(routeOf(FAILED, agents)).toEqual({ agent, because });
+  });
+
+  it('does not take part of a trigger for the whole of it', () => {
+    const other = { ...FAILED, fields: { conclusion: 'success' } };
+    expect(routeOf(other, [builds]).agent).toBeNull();
+    expect(routeOf({ ...FAILED, fields: {} }, [builds]).agent).toBeNull();
+    expect(routeOf({ ...FAILED, from: 'deploy' }, [all]).agent).toBeNull();
+  });
+});

@@ -1,0 +1,29 @@
+import { describe, expect, it } from '@jest/globals';
+import { waitsFor } from '../../../../src/domain/render/waits-for.js';
+import type { Ticket } from '../../../../src/domain/ticket/ticket.js';
+import { EMPTY_TRAIL, extend, type Happening } from '../../../../src/domain/ticket/trail.js';
+import { archivedKill, KILLED_STORE } from '../../../support/killed-store.js';
+
+/** The ticket while it carries out its plan, after these events. */
+function acting(...happenings: readonly Happening[]): Ticket {
+  const trail = happenings.reduce((sum, next) => extend(sum, KILLED_STORE.filedAt, next).trail, EMPTY_TRAIL);
+  return { ...archivedKill().ticket, phase: 'remediating', trail };
+}
+
+const shut: Happening = { type: 'gate', granted: false, reason: 'frozen by ana: new racks' };
+const open: Happening = { type: 'gate', granted: true, reason: 'lease on tikv-0' };
+const permitted: Happening = {
+  ...{ type: 'moved', from: 'proposing', to: 'remediating', why: 'permitted', because: 'pre-approved' },
+};
+
+describe('a ticket that carries out its plan', () => {
+  it('waits for the gate while that holds its next step, and says why', () => {
+    expect(waitsFor(acting(permitted, shut))).toBe('the gate: frozen by ana: new racks');
+    expect(waitsFor(acting(permitted, open, shut))).toBe('the gate: frozen by ana: new racks');
+  });
+
+  it('waits for a command once it is let through, and when it comes again after the gate stayed shut', () => {
+    expect(waitsFor(acting(permitted, shut, open))).toBe('a command');
+    expect(waitsFor(acting(permitted, shut, permitted))).toBe('a command');
+  });
+});

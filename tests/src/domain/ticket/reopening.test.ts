@@ -1,0 +1,76 @@
+import { describe, expect, it } from '@jest/globals';
+import { instant } from '../../../../src/domain/ids.js';
+import { mergeViolations, type Violation } from '../../../../src/domain/monitor/violation.js';
+import { overview } from '../../../../src/domain/render/overview.js';
+import { discardDiagnosis, hasNewSymptoms, triageSymptoms } from '../../../../src/domain/ticket/reopening.js';
+import { openTicket, type Ticket } from '../../../../src/domain/ticket/ticket.js';
+import { extend } from '../../../../src/domain/ticket/trail.js';
+import { ticketInput, violation } from '../../../workflows/ticket-double.js';
+
+const at = (second: number) => instant(Date.parse('2026-01-01T00:00:00Z') + second * 1000);
+const symptom = (name: string, priority: number | undefined, second: number): Violation => ({
+  ...violation(name),
+  priority,
+  since: at(second),
+});
+
+const { filing, admission } = ticketInput();
+const FIRST = symptom('replicates', 2, 0);
+const TICKET = openTicket({ ...filing, at: at(0), violations: [FIRST] }, admission);
+
+const sight = (ticket: Ticket, added: Violation): Ticket => ({
+  ...ticket,
+  ...triageSymptoms(ticket, { at: added.since, added: [added], cleared: [] }),
+  violations: mergeViolations(ticket.violations, [added]),
+});
+const reopen = (ticket: Ticket, second: number): Ticket => ({
+  ...ticket,
+  ...discardDiagnosis(ticket, at(second), admission.limits),
+});
+
+describe('a symptom that is no more severe than its ticket', () => {
+  it.each([
+    ['has a higher priority', symptom('answers', 0, 5), true],
+    ['has a lower priority and follows within seconds', symptom('persists', 3, 5), false],
+    ['has a lower priority and starts minutes later', symptom('persists', 3, 300), true],
+    ['starts minutes later under the same rule', symptom('syncs-once', 2, 300), false],
+  ])('reopens it only if it is a separate fault: it %s', (_, added, reopens) => {
+    expect(hasNewSymptoms(sight(TICKET, added))).toBe(reopens);
+  });
+
+  it('stops reopening for a stream of alerts, but still reopens for a higher priority', () => {
+    let ticket = TICKET;
+    for (let second = 100; second < 2_000; second += 100) {
+      ticket = sight(ticket, symptom(`alert-${second}`, undefined, second));
+      if (hasNewSymptoms(ticket)) ticket = reopen(ticket, second);
+    }
+    expect(ticket.symptomLog?.reopenCount).toBe(3);
+    expect(hasNewSymptoms(sight(ticket, symptom('answers', 0, 2_000)))).toBe(true);
+  });
+
+  it('reopens again only if it had recovered for an hour', () => {
+    const dead = symptom('answers', 0, 5);
+    const cleared = [{ violation: dead, at: at(60) }];
+    const recovered = { ...reopen(sight(TICKET, dead), 5), violations: [FIRST], cleared };
+    expect(hasNewSymptoms(sight(recovered, { ...dead, since: at(600) }))).toBe(false);
+    expect(hasNewSymptoms(sight(recovered, { ...dead, since: at(4_000) }))).toBe(true);
+  });
+});
+
+describe('the screen of a ticket that has waited', () => {
+  it('gives old facts their age, and marks a recovered symptom', () => {
+    const { trail } = extend(TICKET.trail, at(0), {
+      type: 'picture',
+      evidence: 'e1',
+      lines: ['2 of 2 servers answer'],
+    });
+    const cleared = [{ violation: symptom('persists', 3, 0), at: at(60) }];
+    expect(Object.fromEntries(overview({ ...TICKET, phase: 'escalated', trail, cleared }, at(360)))).toEqual({
+      wrong: [
+        'tikv-2: replicates (since 00:00:00 UTC; as of 6 min ago)',
+        'recovered at 00:01:00 UTC: tikv-2: persists',
+      ],
+      cluster: ['2 of 2 servers answer (as of 6 min ago)'],
+    });
+  });
+});

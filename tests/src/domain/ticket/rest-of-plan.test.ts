@@ -1,0 +1,68 @@
+import { describe, expect, it } from '@jest/globals';
+import type { Step } from '../../../../src/domain/approval/proposal.js';
+import { evidenceId, hypothesisId, proposalId } from '../../../../src/domain/ids.js';
+import { ofStep, ranWords, restOf } from '../../../../src/domain/ticket/rest-of-plan.js';
+import type { Pending } from '../../../../src/domain/ticket/ticket.js';
+
+const TARGETS = ['tikv-1', 'tikv-2', 'tikv-3'];
+
+const step = (target: string): Step => ({
+  describe: `start the store ${target}`,
+  action: 'start-store',
+  target,
+  call: { kind: 'shell', host: 'lab', command: `labctl start ${target}` },
+  inverse: { kind: 'none', why: 'restorative' },
+  timeoutMs: 5_000,
+});
+
+const factsOf = (target: string) => [{ fact: 'process', value: target, compare: 'equal' as const }];
+
+const plan: Pending = {
+  proposal: {
+    id: proposalId('whole'),
+    number: 1,
+    at: '2026-01-01T00:00:00.000Z',
+    turn: 2,
+    title: 'start three stores',
+    hypothesis: hypothesisId(1),
+    cause: { class: 'process-dead', target: 'cluster' },
+    evidence: [evidenceId(2)],
+    effect: 'they serve again',
+    risk: 'none',
+    steps: TARGETS.map(step),
+  },
+  drafts: TARGETS.map((target) => ({ kind: 'action', action: 'start-store', target })),
+  ruling: { kind: 'pre-approved', reason: 'lab' },
+  basis: TARGETS.flatMap((target, index) => ofStep(index + 1, factsOf(target))),
+  basisHash: 'h',
+  rate: null,
+  expiresAt: null,
+  approvedBy: null,
+  rejudged: 0,
+};
+
+const id = proposalId('rest');
+
+describe('what is left of a plan', () => {
+  it('is the plan itself, with the id that answers name, while nothing of it ran', () => {
+    expect(restOf(plan, { done: 0, id })).toBe(plan);
+    expect(ranWords(plan)).toBe('');
+  });
+
+  it('counts its steps from 1 again, under an id of its own, with the facts that each rested on', () => {
+    const rest = restOf(plan, { done: 1, id });
+    expect(rest.proposal).toMatchObject({ id: 'rest', number: 1, steps: [{ target: 'tikv-2' }, { target: 'tikv-3' }] });
+    expect(rest.drafts.map(({ target }) => target)).toEqual(['tikv-2', 'tikv-3']);
+    expect(rest.basis.map(({ fact, value }) => `${fact} = ${value}`)).toEqual([
+      'step 1: process = tikv-2',
+      'step 2: process = tikv-3',
+    ]);
+    expect(ranWords(rest)).toBe('1 of 3 steps ran');
+  });
+
+  it('still tells how much of the whole ran when it stopped twice', () => {
+    const rest = restOf(restOf(plan, { done: 1, id }), { done: 1, id });
+    expect(rest.drafts).toHaveLength(1);
+    expect(ranWords(rest)).toBe('2 of 3 steps ran');
+  });
+});

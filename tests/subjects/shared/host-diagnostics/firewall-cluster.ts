@@ -1,0 +1,38 @@
+import { lookAtHostStates } from '../../../../subjects/shared/host-diagnostics/look.js';
+import { listConnections } from '../../../../subjects/tikv/observe/connections.js';
+import { PORT } from '../../../support/namespaces.js';
+
+/** Runs Medic's own host query against hosts in namespaces. Each host has one store, named like the host. */
+export function observe(network) {
+  const services = network.names.map((name) => ({ node: name, host: name, name: 'tikv-20160', sudo: false }));
+  const stores = network.names.map((name) => ({
+    name,
+    address: `${network.addressOf(name)}:${PORT}`,
+    statusAddress: `${network.addressOf(name)}:20180`,
+  }));
+  return lookAtHostStates({
+    ...listConnections({ subject: 'tikv', pd: [], stores }, services),
+    services,
+    programs: ['tikv-server'],
+    refused: new Set(),
+    hosts: network.hosts,
+    clock: Date.now,
+    timeoutMs: 20_000,
+  });
+}
+
+/** Makes a stranger knock on two ports of every host, so that the counters of harmless drop rules keep growing. */
+export const startStranger = (network) =>
+  network.start(
+    'stranger',
+    `setInterval(() => {
+      for (const host of ${JSON.stringify(network.names.map(network.addressOf))})
+        for (const port of [${PORT}, 9100]) {
+          const socket = require('net').connect(port, host).on('error', () => {});
+          setTimeout(() => socket.destroy(), 100);
+        }
+    }, 100);`,
+  );
+
+/** The rule set without counters and handles, for comparing it before and after a rollback. */
+export const listFirewall = (network, host: string) => network.run(host, 'nft -s list ruleset 2>/dev/null');

@@ -1,0 +1,259 @@
+import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
+import { classify } from '../../../../src/policy/classify.js';
+import { ACTIONS } from '../../../../subjects/tikv/actions.js';
+import { fleetTikv } from '../../../../subjects/tikv/fleet.js';
+import { withObstacles } from '../../../../subjects/tikv/rules/obstacle-suspects.js';
+import { iptables, nftables, ordinaryFirewalls } from '../../../support/firewalls.js';
+import { describeNamespaces, PORT, SUBNET, withNamespaces } from '../../../support/namespaces.js';
+import { NO_SELF } from '../../../support/no-self.js';
+import { healthy } from '../../tikv/pictures.js';
+import { listFirewall, observe, startStranger } from './firewall-cluster.js';
+
+const ORDINARY = ordinaryFirewalls(SUBNET);
+const filter = (...rules: string[]) => iptables(['*filter', ...rules].join('\n'));
+const nftInput = (...rules: string[]) =>
+  nftables(`table inet fw {\nchain in {\ntype filter hook input priority 0;\n${rules.join('\n')}\n}\n}`);
+
+describeNamespaces('real firewalls and shapers', () => {
+  const network = withNamespaces(4);
+  const units = network.names.map((name) => ({ node: name, host: name, name: 'tikv-20160', sudo: false }));
+  let stopStranger: () => Promise<void>;
+  beforeAll(() => {
+    stopStranger = startStranger(network);
+  });
+  afterAll(() => stopStranger());
+  beforeEach(() => network.reset());
+
+  /** Diagnoses kv-1 as the rules do, with a supported rival cause beside it. `roundTripMs` replaces what its kernel measured. */
+  async function diagnose(roundTripMs = 0.1) {
+    const hosts = await observe(network);
+    for (const name of network.names)
+      hosts[name].value.roundTrips = { medianMs: name === 'kv-1' ? roundTripMs : 0.1, resending: 0, worst: [] };
+    const base = healthy();
+    const stores = network.names.map((name) => ({ ...base.vitals.stores[0], name }));
+    const picture = { ...base, vitals: { ...base.vitals, stores }, units, hosts };
+    const rival = { cause: { class: 'cpu-starved', target: 'kv-1' }, assess: () => ({ status: 'supported' }) };
+    const facts = { picture, pictureId: 'e1', answer: () => ({ evidence: { id: 'e2', exit: 1 }, body: '' }) };
+    const judged = withObstacles('kv-1', picture, [rival]).map((suspect) => [
+      suspect.cause.class,
+      { ...suspect.assess(facts), cure: suspect.cure },
+    ]);
+    return { picture, ...Object.fromEntries(judged) };
+  }
+
+  const { commandRows, httpRows } = fleetTikv({ name: 'tikv', units: () => units, hosts: network.names });
+  const rules = { commandRows, httpRows, self: NO_SELF, endpoints: {} };
+
+  /** Runs a plan as a ticket does, checks that policy knows each command, and returns the function that rolls it back. */
+  function repair({ picture }, { cure }) {
+    const steps = cure.steps.map(({ action: name, target }) => {
+      const action = ACTIONS.find((one) => one.name === name);
+      expect(action.precondition(picture, target).verdict).toBe('yes');
+      return { call: action.call(target, picture), undo: action.inverse(picture, target).call };
+    });
+    for (const { call, undo } of steps) {
+      for (const one of [call, undo])
+        expect(classify(one, rules).worst).toMatchObject({ kind: 'mutate', reversible: true });
+      network.run(call.host, call.command);
+    }
+    return () => {
+      for (const { undo } of steps.reverse()) network.run(undo.host, undo.command);
+    };
+  }
+
+  it.each([
+    [
+      'accepts the cluster and drops the rest of 10/8',
+      filter(`-A INPUT -s ${SUBNET} -j ACCEPT`, '-A INPUT -s 10.0.0.0/8 -j DROP'),
+    ],
+    ['keeps an exporter on localhost', filter('-A INPUT ! -s 127.0.0.1 -p tcp --dport 9100 -j DROP')],
+    ['does the same in nftables', nftInput(`ip saddr ${SUBNET} accept`, 'ip saddr 10.0.0.0/8 counter drop')],
+    [
+      'has a verdict map',
+      nftInput('ct state vmap { established : accept, invalid : drop }', 'tcp dport 20160 accept', 'drop'),
+    ],
+    ...Object.entries(ORDINARY).map(([name, script]) => [`is in the style of ${name}`, script]),
+  ])('rules out a firewall that %s', async (_, script) => {
+    for (const host of ['kv-1', 'kv-2']) network.run(host, script);
+    const found = await diagnose();
+    expect(found['packet-filter']).toMatchObject({ status: 'refuted', cure: undefined });
+    expect(found['cpu-starved'].status).toBe('supported');
+  });
+
+  it('does not blame a harmless rule for a cut cable', async () => {
+    network.run(
+      'kv-1',
+      filter('-A INPUT -s 10.0.1.0/24 -m ttl --ttl-gt 5 -j ACCEPT', '-A INPUT -s 10.0.0.0/8 -j DROP'),
+    );
+    network.run('bridge', 'ip link set kv-2 nomaster');
+    const found = await diagnose().finally(() => network.run('bridge', 'ip link set kv-2 master br0'));
+    for (const host of network.names) network.run(host, 'ip neigh flush all');
+    expect(found['packet-filter']).toMatchObject({
+      status: 'open',
+      because: expect.stringMatching(/^not checked/),
+      cure: undefined,
+    });
+    expect(found['cpu-starved'].status).toBe('supported');
+  });
+
+  it.each([
+    ["the store's port", filter(`-A INPUT -p tcp --dport ${PORT} -j DROP`), 1],
+    [
+      'a rule with a comment',
+      filter('-A INPUT -s 10.0.1.2 -m comment --comment "ticket 42: it\'s $(late)" -j DROP'),
+      1,
+    ],
+    ['a rule with two addresses', filter('-A OUTPUT -s 10.0.1.1 -d 10.0.1.2 -j DROP'), 1],
+    ['a rule that is there twice', filter('-A INPUT -s 10.0.1.2 -j DROP', '-A INPUT -s 10.0.1.2 -j DROP'), 2],
+    [
+      'random loss',
+      filter('-A INPUT -p tcp -m multiport --ports 20160 -m statistic --mode random --probability 0.3 -j DROP'),
+      1,
+    ],
+    [
+      'rules against each peer',
+      filter(...[2, 3, 4].flatMap((n) => [`-A INPUT -s 10.0.1.${n} -j DROP`, `-A OUTPUT -d 10.0.1.${n} -j DROP`])),
+      6,
+    ],
+    [
+      'nftables rules',
+      nftInput(
+        'tcp dport 22 accept',
+        'ip saddr 10.0.1.2 drop',
+        'ip saddr { 10.0.1.3, 10.0.1.4 } counter reject comment "a b"',
+      ),
+      2,
+    ],
+    ['a deny rule of ufw', `${ORDINARY.ufw}\niptables -I ufw-user-input -s 10.0.1.2 -j REJECT`, 1],
+    [
+      'a rule among those of firewalld',
+      `${ORDINARY.firewalld}\nnft insert rule inet firewalld filter_IN_trusted ip saddr 10.0.1.2 drop`,
+      1,
+    ],
+    ['a rule among those of Docker', `${ORDINARY.docker}\niptables -A INPUT -s 10.0.1.2 -j DROP`, 1],
+    ['a rule among those of kube-proxy', `${ORDINARY['kube-proxy']}\niptables -A OUTPUT -d 10.0.1.2 -j DROP`, 1],
+  ])('blames %s, repairs it with one plan, and rolls it back exactly', async (_, script, steps) => {
+    network.run('kv-1', script);
+    const before = listFirewall(network, 'kv-1');
+    const found = await diagnose();
+    expect(found['packet-filter'].status).toBe('supported');
+    expect(found['packet-filter'].cure.steps).toHaveLength(steps);
+    const rollBack = repair(found, found['packet-filter']);
+    expect(await network.listWorking()).toHaveLength(12);
+    rollBack();
+    expect(listFirewall(network, 'kv-1')).toBe(before);
+  });
+
+  it("repairs rules on several peers' hosts with one plan", async () => {
+    for (const host of ['kv-2', 'kv-3', 'kv-4']) network.run(host, 'iptables -A INPUT -s 10.0.1.1 -j DROP');
+    const found = await diagnose();
+    repair(found, found['packet-filter']);
+    expect(await network.listWorking()).toHaveLength(12);
+  });
+
+  it.each([
+    ['only members', '-A INPUT -s 10.0.1.2 -j DROP', false],
+    ['everyone', `-A INPUT -p tcp --dport ${PORT} -j DROP`, true],
+  ])(
+    'asks a person, whatever the policy says, only if the rule keeps out more than members: %s',
+    async (_, rule, asks) => {
+      network.run('kv-1', filter(rule));
+      const {
+        picture,
+        'packet-filter': { cure },
+      } = await diagnose();
+      const action = ACTIONS.find(({ name }) => name === 'delete-filter-rule');
+      expect(action.askFirst(picture, cure.steps[0].target, 0) !== null).toBe(asks);
+    },
+  );
+
+  it.each([
+    ['a default-drop policy', filter(':INPUT DROP'), 'INPUT policy DROP'],
+    [
+      'an allowlist that lacks a member',
+      filter('-A INPUT -s 10.0.1.2/31 -j ACCEPT', '-A INPUT -s 10.0.0.0/8 -j DROP'),
+      '10.0.0.0/8',
+    ],
+    [
+      "a port's allowlist that lacks a member",
+      filter('-A INPUT -s 10.0.1.2/31 -j ACCEPT', `-A INPUT -p tcp --dport ${PORT} -j DROP`),
+      '--dport',
+    ],
+    ['a port that firewalld does not open', ordinaryFirewalls('10.0.2.0/24').firewalld, 'admin-prohibited'],
+  ])('names %s, and does not offer to delete it', async (_, script, name) => {
+    network.run('kv-1', script);
+    const found = await diagnose();
+    expect(found['packet-filter']).toMatchObject({
+      status: 'supported',
+      because: expect.stringContaining(name),
+      cure: undefined,
+    });
+  });
+
+  it.each([
+    ['a match that it cannot evaluate', filter('-A INPUT -s 10.0.1.2 -m ttl --ttl-gt 5 -j DROP')],
+    [
+      'a named set',
+      nftables(
+        'table inet fw {\nset bad { type ipv4_addr; elements = { 10.0.1.2 } }\nchain in {\ntype filter hook input priority 0;\nip saddr @bad drop\n}\n}',
+      ),
+    ],
+    ['a redirected port', iptables(`*nat\n-A PREROUTING -p tcp --dport ${PORT} -j REDIRECT --to-ports 1`)],
+    ['a rule that drops only data', filter('-A INPUT -s 10.0.1.2 -p tcp --tcp-flags SYN NONE -j DROP')],
+  ])('says "not checked" of %s', async (_, script) => {
+    network.run('kv-1', script);
+    const found = await diagnose();
+    expect(found['packet-filter']).toMatchObject({
+      status: 'open',
+      because: expect.stringMatching(/^not checked/),
+      cure: undefined,
+    });
+  });
+
+  /** Keeps kv-1 sending to kv-2 while `work` runs. */
+  async function underLoad(work) {
+    const stop = network.start(
+      'kv-1',
+      `const socket = require('dgram').createSocket('udp4').on('error', () => {});
+       setInterval(() => socket.send(Buffer.alloc(1200), 9, '10.0.1.2', () => {}), 10);`,
+    );
+    return work().finally(stop);
+  }
+
+  it.each([
+    [
+      "on a pod's interface",
+      'ip link add cali12ab34 type veth peer pod0 || true; ip link set cali12ab34 up; tc qdisc replace dev cali12ab34 root tbf rate 8kbit burst 1600 limit 3000',
+      'refuted',
+    ],
+    ['that is far from its rate', 'tc qdisc add dev eth0 root tbf rate 1gbit burst 1mb limit 10mb', 'open'],
+  ])('does not blame a shaper %s for slow round trips', async (_, script, status) => {
+    network.run('kv-1', script);
+    const found = await underLoad(() => diagnose(100));
+    expect(found['slow-queue']).toMatchObject({ status, cure: undefined });
+    expect(found['cpu-starved'].status).toBe('supported');
+  });
+
+  it('blames a shaper that holds packets back only while round trips are slow, and restores it', async () => {
+    network.run('kv-1', 'tc qdisc add dev eth0 root tbf rate 64kbit burst 1600 limit 6000');
+    const [slow, quick] = await underLoad(async () => [await diagnose(100), await diagnose()]);
+    expect([slow['slow-queue'].status, quick['slow-queue'].status]).toEqual(['supported', 'refuted']);
+    const rollBack = repair(slow, slow['slow-queue']);
+    expect(network.run('kv-1', 'tc qdisc show dev eth0')).not.toContain('tbf');
+    rollBack();
+    expect(network.run('kv-1', 'tc qdisc show dev eth0')).toContain('rate 64Kbit');
+  });
+
+  it('names an htb class that holds packets back, and does not offer to delete it', async () => {
+    network.run(
+      'kv-1',
+      'tc qdisc add dev eth0 root handle 1: htb default 1; tc class add dev eth0 parent 1: classid 1:1 htb rate 8kbit',
+    );
+    const found = await underLoad(() => diagnose(100));
+    expect(found['slow-queue']).toMatchObject({
+      status: 'supported',
+      because: expect.stringContaining('htb'),
+      cure: undefined,
+    });
+  });
+});

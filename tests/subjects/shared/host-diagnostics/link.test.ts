@@ -1,0 +1,70 @@
+import { describe, expect, it } from '@jest/globals';
+import {
+  errorsIn,
+  isFlapping,
+  linkWords,
+  resetsIn,
+  unsteadyLinksIn,
+} from '../../../../subjects/shared/host-diagnostics/link.js';
+
+const NOW = 1_798_104_600;
+
+/** As a host tells it whose `eth0` got its link back so many seconds ago, each time told by two programs. */
+const told = (changes: number, ...ago: readonly number[]) =>
+  [
+    `now=${NOW}`,
+    `/sys/class/net/eth0/carrier_changes:${changes}`,
+    '/sys/class/net/lo/carrier_changes:0',
+    ...ago.flatMap((seconds) => [
+      `${NOW - seconds}.223617 kv-1 systemd-networkd[105]: lo: Gained carrier`,
+      `${NOW - seconds}.230228 kv-1 systemd-networkd[105]: eth0: Gained carrier`,
+      `${NOW - seconds}.930228 kv-1 kernel: igb 0000:01:00.0 eth0: igb: eth0 NIC Link is Up 1000 Mbps`,
+      `${NOW - seconds + 1}.1 kv-1 kernel: IPv6: ADDRCONF(NETDEV_CHANGE): eth0: link becomes ready`,
+    ]),
+  ].join('\n');
+
+describe('a link', () => {
+  it('flaps when it was lost three times and has not been there for longer than between two of them', () => {
+    const [link] = unsteadyLinksIn(told(8, 35, 20, 6));
+    expect(link).toEqual({ device: 'eth0', losses: 3, everyS: 15, steadyS: 6 });
+    expect(isFlapping(link!)).toBe(true);
+    expect(linkWords('kv-1', link!)).toBe(
+      'eth0 of kv-1 lost its link 3 times in five minutes, at most 15 s apart, and has had it for 6 s',
+    );
+  });
+
+  it.each([
+    ['was lost twice', told(8, 20, 6)],
+    ['has been there for long enough since', told(8, 65, 50, 36)],
+    ['was there all the time, while the service that tells of it started again', told(2, 35, 20, 6)],
+  ])('does not flap that %s', (_, output) => {
+    expect(unsteadyLinksIn(output).filter(isFlapping)).toEqual([]);
+  });
+
+  it.each([
+    ['NetworkManager', 'NetworkManager[9]: <info>  [1798104599.1] device (eth0): carrier: link connected'],
+    ['a driver', 'kernel: e1000e 0000:00:1f.6 eth0: NIC Link is Up 1000 Mbps Full Duplex'],
+  ])('is told of by %s', (_, words) => {
+    const output = `now=${NOW}\n/sys/class/net/eth0/carrier_changes:4\n${NOW - 9}.5 kv-1 ${words}`;
+    expect(unsteadyLinksIn(output)).toEqual([{ device: 'eth0', losses: 1, everyS: 0, steadyS: 9 }]);
+  });
+});
+
+it('names the place and the line of what takes an interface down, but for what a distribution ships', () => {
+  const output = `# /lib/systemd/system/networking.service
+ExecStop=/sbin/ifdown -a --read-environment
+# /run/systemd/system/systemd-networkd.service.d/50-limits.conf
+ExecStopPost=+/sbin/ip link set eth0 down
+/etc/cron.d/net:*/5 * * * * root ifdown eth0; ifup eth0`;
+  expect(resetsIn(output)).toEqual([
+    '/run/systemd/system/systemd-networkd.service.d/50-limits.conf: ExecStopPost=+/sbin/ip link set eth0 down',
+    '/etc/cron.d/net: */5 * * * * root ifdown eth0; ifup eth0',
+  ]);
+});
+
+it('errors of an interface are counted in both ways, and are no setting that resets it', () => {
+  const of = (name: string, errors: number) =>
+    `2: ${name}: <UP> mtu 1500\n${['RX', 'TX'].map((way) => `    ${way}:  bytes packets errors dropped\n     900   10   ${errors}   7\n`).join('')}`;
+  const answer = of('eth0@if9', 21) + of('eth01', 500);
+  expect([errorsIn(answer, 'eth0'), errorsIn(answer, 'eth1'), resetsIn(answer)]).toEqual([42, 0, []]);
+});

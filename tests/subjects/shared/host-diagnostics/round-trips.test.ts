@@ -1,0 +1,35 @@
+import { expect, it } from '@jest/globals';
+import { pressureIn } from '../../../../subjects/shared/host-diagnostics/pressure.js';
+import { roundTripsIn } from '../../../../subjects/shared/host-diagnostics/round-trips.js';
+
+/** As `ss` shows them, shortened. */
+const SHOWN = `ESTAB 0      0      10.0.0.1:20160 10.0.0.2:42876 bbr wscale:10,10 rto:204 rtt:102.5/0.009 ato:40 mss:1448 retrans:0/3 minrtt:0.024
+ESTAB 0      17     10.0.0.1:57010 [::ffff:10.0.0.2]:20160 bbr rto:204 rtt:101.1/0.017 retrans:1/9 minrtt:0.019
+ESTAB 0      0      10.0.0.1:57011 10.0.0.3:20160 bbr rto:204 rtt:0.2/0.017 minrtt:0.019
+ESTAB 0      0      127.0.0.1:57012 127.0.0.1:20180 bbr rto:204 rtt:900/0.017
+SYN-SENT 0   1      10.0.0.1:57013 10.0.0.4:20160 rto:1000 mss:524
+SYN-RECV 0   0      10.0.0.1:20160 10.0.0.5:40001
+SYN-RECV 0   0      10.0.0.1:20160 10.0.0.3:40002
+qdisc noqueue 0: dev lo root refcnt 2
+`;
+
+it('takes the way to each address for as long as its quickest connection says', () => {
+  expect(roundTripsIn(SHOWN)).toEqual({
+    medianMs: 0.2,
+    resending: 0.25,
+    worst: [
+      { address: '10.0.0.4', ms: null, hears: 'nothing' },
+      { address: '10.0.0.5', ms: null, hears: 'calls' },
+      { address: '10.0.0.2', ms: 101.1 },
+    ],
+  });
+  expect(roundTripsIn('sh: ss: not found\n')).toBeNull();
+});
+
+it('knows units that wait long for a processor, and hosts that do not count it', () => {
+  const line = (unit: string, share: string) =>
+    `/sys/fs/cgroup/unified/system.slice/${unit}.service/cpu.pressure:some avg10=${share} avg60=1.00 avg300=0.10 total=9`;
+  expect(pressureIn(`${line('tikv-20160', '81.50')}\n${line('ssh', '0.12')}`)).toEqual({ 'tikv-20160': 81.5 });
+  expect(pressureIn(line('ssh', '0.12'))).toEqual({});
+  expect(pressureIn('')).toBeNull();
+});

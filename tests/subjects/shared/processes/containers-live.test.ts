@@ -1,0 +1,92 @@
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { hostFindings } from '../../../../app/cli/doctor/hosts.js';
+import { wayTo } from '../../../../app/config/hosts.js';
+import type { Host } from '../../../../src/host/host.js';
+import type { HostSettings } from '../../../../src/subject/settings.js';
+import type { Service } from '../../../../subjects/shared/processes/manager.js';
+import { servicesManager } from '../../../../subjects/tikv/processes.js';
+import { LIFE, lifeOf, logOf } from '../../../support/life-of-a-process.js';
+import { describeContainers, type OwnPodman, ownPodman } from '../../../support/podman.js';
+import { until } from '../../../support/until.js';
+
+/** Docker has no engine here: it gets the same commands, and Podman answers to its name. */
+describeContainers('containers', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'medic-podman-'));
+  let own: OwnPodman;
+  const names = { podman: 'tikv-20160', docker: 'tikv-20161' } as const;
+  const settings = (engine: 'docker' | 'podman'): HostSettings => ({
+    ...{ name: 'kv-1', address: '10.0.1.4', transport: 'local', sudo: false },
+    ...{ services: [names[engine]], containers: engine },
+  });
+  const life = (engine: 'docker' | 'podman') => {
+    const service: Service = { node: 'kv-1:20160', host: 'kv-1', name: names[engine], sudo: false, engine };
+    const host = wayTo(settings(engine), { path: own.path, env: {} }) as Host;
+    return { manager: servicesManager(() => [service]), host, node: service.node, dir: join(folder, engine) };
+  };
+
+  const serve = `trap 'exit 0' TERM; echo serving; while :; do sleep 0.1; done`;
+
+  beforeAll(() => {
+    own = ownPodman(folder);
+    for (const name of Object.values(names))
+      own.run(name, ['/bin/bash:/tikv-server:ro'], ['/tikv-server', '-c', serve]);
+  }, 120_000);
+  afterAll(() => {
+    own?.end();
+    rmSync(folder, { recursive: true, force: true });
+  }, 60_000);
+
+  it.each(['podman', 'docker'] as const)(
+    'are looked at, frozen, resumed, started and stopped by %s',
+    async (engine) => {
+      expect(await lifeOf(life(engine))).toEqual(LIFE);
+      expect(await logOf(life(engine))).toContain('serving');
+    },
+    120_000,
+  );
+
+  it('are resumed, too, when the engine paused them', async () => {
+    own.podman('pause', names.podman);
+    const { manager, host, node } = life('podman');
+    const commands = manager.commands(node)!;
+    expect(await host.run({ command: commands.resume.command, timeoutMs: 30_000 })).toMatchObject({ exitCode: 0 });
+    expect((await host.run({ command: commands.status.command, timeoutMs: 30_000 })).head).toContain(
+      '"Status":"running"',
+    );
+  }, 60_000);
+
+  // `podman kill` disables the restart policy in Podman 5, as `docker kill` does. Podman 4.3 does not save that state.
+  it('are still restarted by the engine after a resume from SIGSTOP', async () => {
+    const name = 'tikv-20162';
+    own.run(name, ['/bin/bash:/tikv-server:ro'], ['/tikv-server', '-c', serve], ['--restart=always']);
+    const inspect = (field: string) => own.podman('inspect', '--format', `{{.${field}}}`, name).trim();
+    const service: Service = { node: 'kv-1:20162', host: 'kv-1', name, sudo: false, engine: 'podman' };
+    const { command } = servicesManager(() => [service]).commands(service.node)!.resume;
+    const pid = Number(inspect('State.Pid'));
+    const isStopped = () => /^State:\tT/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'));
+
+    process.kill(pid, 'SIGSTOP');
+    await until('the process to stop', () => isStopped() || undefined);
+    expect(await life('podman').host.run({ command, timeoutMs: 30_000 })).toMatchObject({ exitCode: 0 });
+    expect(isStopped()).toBe(false);
+
+    process.kill(pid, 'SIGKILL');
+    await until('the engine to restart the container', () => inspect('RestartCount') === '1' || undefined, {
+      deadlineMs: 20_000,
+      seen: () => inspect('State.Status'),
+    });
+  }, 90_000);
+
+  it('are found by doctor, which says what is wrong with a name', async () => {
+    const look = (host: HostSettings) => hostFindings({ name: 'prod', hosts: [host] }, { path: own.path, env: {} });
+    expect(await look(settings('podman'))).toMatchObject([
+      { state: 'ok', seen: expect.stringMatching(/^as root, podman version \S+, tikv-20160 running$/) },
+    ]);
+    expect(await look({ ...settings('podman'), services: ['tikv-1'] })).toMatchObject([
+      { state: 'fix', seen: expect.stringContaining('is tikv-1 the name of a container there') },
+    ]);
+  }, 60_000);
+});

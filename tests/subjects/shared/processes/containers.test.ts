@@ -1,0 +1,116 @@
+import { describe, expect, it } from '@jest/globals';
+import { classify } from '../../../../src/policy/classify.js';
+import type { Service } from '../../../../subjects/shared/processes/manager.js';
+import { fleetTikv } from '../../../../subjects/tikv/fleet.js';
+import { servicesManager } from '../../../../subjects/tikv/processes.js';
+import { NO_SELF } from '../../../support/no-self.js';
+
+const container = (host: string, engine: 'docker' | 'podman', sudo: boolean): Service => ({
+  ...{ node: `${host}:20160`, host, name: 'tikv-20160', sudo, engine },
+});
+const CONTAINERS = [
+  container('kv-1', 'podman', true),
+  container('kv-2', 'podman', false),
+  container('kv-3', 'docker', true),
+  container('kv-4', 'docker', false),
+];
+const MANAGER = servicesManager(() => CONTAINERS);
+const { commandRows, httpRows, hostLooks } = fleetTikv({
+  ...{ name: 'prod', hosts: CONTAINERS.map(({ host }) => host), units: () => CONTAINERS },
+});
+
+const judged = (command: string, host = 'kv-1') =>
+  classify({ kind: 'shell', host, command }, { commandRows, httpRows, self: NO_SELF, endpoints: {} }).worst;
+
+describe('what an engine of containers does to a node', () => {
+  it.each(CONTAINERS)('is known by the host and the container: $host, $engine', ({ node, host }) => {
+    const { status, log, start, resume, stop } = MANAGER.commands(node)!;
+    for (const { command } of [start, resume])
+      expect(judged(command, host)).toMatchObject({
+        ...{ kind: 'mutate', influence: { touches: [node], takesAway: [] }, restorative: true },
+      });
+    expect(judged(stop.command, host)).toMatchObject({ influence: { touches: [node], takesAway: [node] } });
+    for (const { command } of [status, log]) expect(judged(command, host)).toEqual({ kind: 'read' });
+  });
+
+  it('is a look for what is asked of every node, and for what a model is told that it can type', () => {
+    for (const { command, host } of MANAGER.everyNode()) expect(judged(command, host)).toEqual({ kind: 'read' });
+    const looks = hostLooks?.() ?? [];
+    expect(looks).toContain('sudo -n podman logs --tail 50 CONTAINER');
+    for (const look of looks) expect(judged(look.replace('CONTAINER', 'tikv-20160'))).toEqual({ kind: 'read' });
+  });
+
+  it.each([
+    'podman start tikv-20161',
+    'podman start tikv-20160 other',
+    'podman rm --force tikv-20160',
+    'docker start tikv-20160',
+    'podman kill tikv-20160',
+    'podman kill --signal=CONT tikv-20160',
+    'sudo -n podman kill --signal=CONT tikv-20160',
+    "podman exec other sh -c 'kill -CONT 1'",
+    "podman exec tikv-20160 sh -c 'kill -TERM 1'",
+    "sudo -n podman exec tikv-20160 sh -c 'kill -CONT 1; rm /data/LOCK'",
+    'kill -CONT 1',
+    'sudo -u tidb podman start tikv-20160',
+    'podman start "tikv-$PORT"',
+  ])('is of unknown reach for anything else: %s', (command) => {
+    expect(judged(command)).toMatchObject({ kind: 'mutate', influence: { unknown: true } });
+  });
+});
+
+describe('a container', () => {
+  const [asked] = CONTAINERS as [Service, ...Service[]];
+  const question = MANAGER.commands(asked.node)!.status;
+  const told = (state: object, more: object = {}) => {
+    const times = { StartedAt: '2026-12-24T06:15:32.659910029Z', FinishedAt: '2026-12-24T06:15:33.275236005Z' };
+    const policy = { Name: 'no', MaximumRetryCount: 0 };
+    // The name as Docker writes it; Podman leaves the slash out.
+    const line = {
+      name: '/tikv-20160',
+      state: { Pid: 0, ExitCode: 0, ...times, ...state },
+      restarts: 0,
+      policy,
+      ...more,
+    };
+    const answer = MANAGER.read(question, `  149 Tsl\n${JSON.stringify(line)}\n`);
+    return answer?.kind === 'status' ? answer.status : answer;
+  };
+  const withPolicy = (Name: string, MaximumRetryCount = 0) => ({ policy: { Name, MaximumRetryCount } });
+
+  it.each([
+    ['runs', { Status: 'running', Pid: 150 }, {}, { state: 'running', pid: 150, starts: 1, finishedAt: null }],
+    ['is paused', { Status: 'paused', Pid: 150 }, {}, { state: 'paused' }],
+    ['is frozen by a signal', { Status: 'running', Pid: 149 }, {}, { state: 'paused' }],
+    ['was killed', { Status: 'exited', ExitCode: 137 }, {}, { stoppedByRequest: false, signal: 'SIGKILL' }],
+    ['was stopped', { Status: 'exited', ExitCode: 143 }, {}, { stoppedByRequest: true, signal: 'SIGTERM' }],
+    ['was stopped by force', { Status: 'exited', ExitCode: 137 }, withPolicy('always'), { stoppedByRequest: true }],
+    ['says so itself', { Status: 'exited', ExitCode: 137, StoppedByUser: true }, {}, { stoppedByRequest: true }],
+    [
+      'ran out of memory',
+      { Status: 'exited', ExitCode: 137, OOMKilled: true },
+      withPolicy('always'),
+      { stoppedByRequest: false },
+    ],
+    [
+      'was given up',
+      { Status: 'exited', ExitCode: 1 },
+      { ...withPolicy('on-failure', 3), restarts: 3 },
+      { stoppedByRequest: false, starts: 4 },
+    ],
+    [
+      'is started again',
+      { Status: 'restarting', ExitCode: 1 },
+      withPolicy('always'),
+      { startsAgain: true, stoppedByRequest: false },
+    ],
+  ])('%s', (_what, state, more, seen) => {
+    expect(told(state, more)).toMatchObject(seen);
+  });
+
+  it('that never ran, or is not there, is said so', () => {
+    expect(told({ Status: 'created', StartedAt: '0001-01-01T00:00:00Z' })).toBe('its container was never started');
+    const answer = MANAGER.read(question, 'Error: inspecting object: no such container tikv-20160');
+    expect(answer).toMatchObject({ kind: 'status', status: 'there is no container tikv-20160' });
+  });
+});

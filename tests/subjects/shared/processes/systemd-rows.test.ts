@@ -1,0 +1,71 @@
+import { describe, expect, it } from '@jest/globals';
+import { classify } from '../../../../src/policy/classify.js';
+import type { Service } from '../../../../subjects/shared/processes/manager.js';
+import { fleetTikv } from '../../../../subjects/tikv/fleet.js';
+import { servicesManager } from '../../../../subjects/tikv/processes.js';
+import { NO_SELF } from '../../../support/no-self.js';
+
+const unit = (node: string, host: string, sudo = false): Service => ({ node, host, name: 'tikv-20160', sudo });
+const UNITS: Service[] = [
+  unit('kv-1:20160', 'kv-1'),
+  unit('kv-2:20160', 'kv-2', true),
+  { ...unit('kv-4:20160', 'kv-4'), systemd: 'user' },
+];
+const SYSTEMD = servicesManager(() => UNITS);
+const { commandRows, httpRows, hostLooks } = fleetTikv({
+  ...{ name: 'prod', hosts: ['kv-1', 'kv-2', 'kv-4'], units: () => UNITS },
+});
+
+const judged = (command: string, host = 'kv-1') =>
+  classify({ kind: 'shell', host, command }, { commandRows, httpRows, self: NO_SELF, endpoints: {} }).worst;
+
+describe('what systemctl does to a node', () => {
+  it.each(UNITS)('is known by the host and the unit: $host', (one) => {
+    const started = { kind: 'mutate', influence: { touches: [one.node], takesAway: [] }, restorative: true };
+    const { start, resume, stop } = SYSTEMD.commands(one.node)!;
+    expect(judged(start.command, one.host)).toMatchObject(started);
+    expect(judged(resume.command, one.host)).toMatchObject(started);
+    for (const command of [stop.command, `${stop.command}.service`])
+      expect(judged(command, one.host)).toMatchObject({
+        influence: { touches: [one.node], takesAway: [one.node] },
+        restorative: false,
+      });
+  });
+
+  it.each(UNITS)('is a look for what the rules ask: $host', (one) => {
+    const logged = servicesManager(() => [{ ...one, logFile: '/tidb-deploy/tikv-20160/log/tikv.log' }]).commands(
+      one.node,
+    )!;
+    const { status, log } = SYSTEMD.commands(one.node)!;
+    for (const { command } of [status, log, logged.log, ...SYSTEMD.everyNode()])
+      expect(judged(command, one.host)).toEqual({ kind: 'read' });
+  });
+
+  it('is a look for what a model is told that it can type there, which is nothing of a lab', () => {
+    const looks = hostLooks?.() ?? [];
+    expect(looks.map((look) => look.split(' ').slice(0, 3).join(' '))).toEqual([
+      'systemctl show UNIT',
+      'journalctl -q -n',
+      'systemctl --user show',
+      'journalctl --user -q',
+    ]);
+    for (const look of looks) expect(judged(look.replace('UNIT', 'tikv-20160'))).toEqual({ kind: 'read' });
+  });
+
+  it.each([
+    ['systemctl start tikv-20160', 'kv-3'],
+    ['systemctl --user start tikv-20160', 'kv-1'],
+    ['systemctl start tikv-20160', 'kv-4'],
+    ['sudo -n systemctl --user start tikv-20160', 'kv-4'],
+    ['systemctl start sshd', 'kv-1'],
+    ['systemctl start tikv-20160 sshd', 'kv-1'],
+    ['systemctl start sshd tikv-20160', 'kv-1'],
+    ['systemctl disable tikv-20160', 'kv-1'],
+    ['sudo -n systemctl start sshd', 'kv-1'],
+    ['sudo -u tidb systemctl start tikv-20160', 'kv-1'],
+    ['ssh kv-2 systemctl start tikv-20160', 'kv-1'],
+    ['systemctl start "tikv-$PORT"', 'kv-1'],
+  ])('is of unknown reach for anything else: %s on %s', (command, host) => {
+    expect(judged(command, host)).toMatchObject({ kind: 'mutate', influence: { unknown: true } });
+  });
+});

@@ -1,0 +1,120 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from '@jest/globals';
+import { packageRoot } from '../../../../src/util/package-root.js';
+import type { Service } from '../../../../subjects/shared/processes/manager.js';
+import { servicesManager } from '../../../../subjects/tikv/processes.js';
+
+/** What real hosts printed, with units that were treated as the note beside it says. */
+const printed = (file: string): string =>
+  readFileSync(join(packageRoot(), 'tests', 'fixtures', 'systemd', file), 'utf8');
+
+const service = (name: string, more: Partial<Service> = {}): Service => ({
+  node: name,
+  host: 'kv-1',
+  name,
+  sudo: false,
+  ...more,
+});
+
+const askedOf = (name: string) => {
+  const manager = servicesManager(() => [service(name)]);
+  return (output: string) => {
+    const answer = manager.read(manager.commands(name)!.status, output);
+    return answer?.kind === 'status' ? answer.status : answer;
+  };
+};
+
+const NO_RUN = 'systemd knows of no run of its unit: somebody stopped it, or it was never started';
+
+describe('a unit of systemd', () => {
+  it.each([
+    ['runs', { state: 'running', stoppedByRequest: false, pid: expect.any(Number), starts: 1, finishedAt: null }],
+    ['frozen', { state: 'paused', stoppedByRequest: false, pid: expect.any(Number) }],
+    ['killed', { state: 'exited', stoppedByRequest: false, pid: null, exitCode: 137, signal: 'SIGKILL', starts: 1 }],
+    ['failed', { state: 'exited', stoppedByRequest: false, exitCode: 3, signal: null }],
+    ['stopped', { state: 'exited', stoppedByRequest: true }],
+    ['stubborn', { state: 'exited', stoppedByRequest: true, signal: 'SIGKILL' }],
+    ['looping', { state: 'exited', stoppedByRequest: false, exitCode: 1, starts: 6 }],
+    ['disabled', NO_RUN],
+    ['never', NO_RUN],
+    ['absent', 'its unit is not-found'],
+    ['other', 'systemctl does not tell of other'],
+  ])('%s', (name, seen) => {
+    const found = askedOf(name)(printed('units.txt'));
+    if (typeof seen === 'string') expect(found).toBe(seen);
+    else expect(found).toMatchObject(seen);
+  });
+
+  it('tells when its process started and ended, in UTC', () => {
+    expect(askedOf('killed')(printed('units.txt'))).toMatchObject({
+      startedAt: '2026-12-17T14:55:48.000Z',
+      finishedAt: '2026-12-17T14:55:49.000Z',
+    });
+  });
+
+  it('is told by version 219, which counts no starts and leaves out what never was', () => {
+    const old = (output: string) => output.replace(/^(NRestarts=.*|\w+Timestamp=)\n/gm, '');
+    expect(askedOf('runs')(old(printed('units.txt')))).toMatchObject({
+      state: 'running',
+      starts: null,
+      finishedAt: null,
+    });
+    expect(askedOf('never')(old(printed('units.txt')))).toBe(NO_RUN);
+  });
+});
+
+describe('units as TiUP makes them', () => {
+  const SERVICES = [20160, 20161, 20162, 20163, 20164].map((port) => service(`tikv-${port}`));
+  const manager = servicesManager(() => SERVICES);
+  const [question] = manager.everyNode();
+  const answer = manager.read(question!, printed('tiup.txt'));
+  const told = answer?.kind === 'statuses' ? answer.statuses : new Map();
+
+  it.each([
+    ['tikv-20160', { state: 'running', starts: 1 }],
+    ['tikv-20161', { state: 'exited', signal: 'SIGKILL', stoppedByRequest: false, startsAgain: true, starts: 2 }],
+    ['tikv-20162', { state: 'exited', exitCode: 1, stoppedByRequest: false, startsAgain: true, starts: 12 }],
+    ['tikv-20163', { state: 'paused' }],
+    ['tikv-20164', { state: 'exited', stoppedByRequest: true }],
+  ])('start again by themselves unless somebody stopped them: %s', (name, seen) => {
+    expect(told.get(name)).toMatchObject(seen);
+    expect('startsAgain' in told.get(name)).toBe('startsAgain' in seen);
+  });
+
+  it('are asked for the process of a TiFlash where there is one, so that a frozen one is seen', () => {
+    const status = (name: string) => servicesManager(() => [service(name)]).commands(name)?.status.command;
+    expect(status('tiflash-9000')).toMatch(/^ps -o pid=,stat= -C tikv-server,pd-server,tiflash,TiFlashMain; /);
+    expect(status('tikv-20160')).toMatch(/^ps -o pid=,stat= -C tikv-server,pd-server; /);
+  });
+
+  it('write their logs to the folder of their deployment', () => {
+    const { logFile } = told.get('tikv-20160');
+    expect(logFile).toBe('/tidb-deploy/tikv-20160/log/tikv.log');
+    const { log } = servicesManager(() => [service('tikv-20160', { logFile })]).commands('tikv-20160')!;
+    expect(log.command).toBe(`tail -n 20 ${logFile}; journalctl -q -n 20 --no-pager -u tikv-20160`);
+    expect(manager.read(log, 'one\n\ntwo\n')).toMatchObject({
+      kind: 'log',
+      end: { lines: ['one', 'two'], restarts: 0 },
+    });
+  });
+
+  it.each([
+    ['/opt/tikv/bin/tikv-server --log-file=/var/log/tikv/tikv.log --pd 10.0.1.4:2379', '/var/log/tikv/tikv.log'],
+    ['/opt/tikv/bin/tikv-server --log-file "log/tikv.log"', '/srv/tikv/log/tikv.log'],
+    ['/srv/deploy/scripts/run_pd.sh', '/srv/deploy/log/pd.log'],
+    ['/srv/deploy/scripts/run_tiflash.sh', '/srv/deploy/log/tiflash.log'],
+    ['/opt/tikv/bin/tikv-server --config /etc/tikv.toml', undefined],
+    ['/opt/tikv/bin/tikv-server --log-file=/var/log/$(reboot)', undefined],
+    ['/opt/tikv/bin/tikv-server --log-file=/var/log/../../root/.ssh/id_rsa', undefined],
+  ])('or where their command line says, if that is a plain path: %s', (command, logFile) => {
+    const shown = printed('tiup.txt')
+      .replace(/argv\[\]=\S+ -c \S+/, () => `argv[]=${command}`)
+      .replace('WorkingDirectory=', 'WorkingDirectory=/srv/tikv');
+    const again = manager.read(question!, shown);
+    expect(again?.kind === 'statuses' && again.statuses.get('tikv-20160')).toMatchObject({ state: 'running' });
+    expect(again?.kind === 'statuses' && (again.statuses.get('tikv-20160') as { logFile?: string }).logFile).toBe(
+      logFile,
+    );
+  });
+});
