@@ -1,6 +1,9 @@
 import tseslint from 'typescript-eslint';
 
-/** Only what needs types, so the sources alone; format and everything else, also in tests, is biome's. */
+/**
+ * Runs only the rules that need type information, and only on non-test sources. Biome handles formatting and all other
+ * linting, including for tests.
+ */
 export default [
   { ignores: ['dist/**', 'node_modules/**', 'tests/**', 'lab/tests/**'] },
   {

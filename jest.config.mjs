@@ -1,4 +1,7 @@
-/** ESM under jest's VM modules: start through scripts/test.mjs, which sets NODE_OPTIONS=--experimental-vm-modules. */
+/**
+ * Tests run as ESM in Jest's VM modules. Start them through scripts/test.mjs, which sets
+ * NODE_OPTIONS=--experimental-vm-modules.
+ */
 export default {
   testEnvironment: 'node',
   roots: ['<rootDir>/tests', '<rootDir>/lab/tests'],

@@ -4,10 +4,13 @@ import type { HttpOnceAnswer, HttpReply } from '../src/host/http-journal.js';
 import type { OnceAnswer } from '../src/host/journal.js';
 import type { ActOutcome } from '../workflows/activity-contract.js';
 
-/** Of its output, with the outcome. */
+/** Maximum number of output characters included in a step's outcome. */
 export const SHOWN_CHARACTERS = 500;
 
-/** What is not known for certain is thrown, so that the workflow looks instead of believing. */
+/**
+ * Converts a host journal result to a step outcome. Throws if the outcome is uncertain, so that the workflow checks
+ * what happened.
+ */
 export function toOutcome(once: OnceAnswer, { journal, host }: { journal: string; host: Host }): ActOutcome {
   switch (once.kind) {
     case 'ran':
@@ -23,7 +26,7 @@ export function toOutcome(once: OnceAnswer, { journal, host }: { journal: string
   }
 }
 
-/** The ticket has gone on, and nobody hears of it any more. */
+/** Outcome of a step that was abandoned before it started. The ticket has moved on and never receives this result. */
 const tooLate = (journal: string): ActOutcome => ({
   outcome: 'refused',
   journal,
@@ -44,11 +47,11 @@ function ranTo(outcome: Outcome, journal: string): ActOutcome {
   };
 }
 
-/** Of `sudo -n`. */
+/** Matches the errors that `sudo -n` prints when the user lacks passwordless access. */
 const UNTRUSTED = /^sudo: (a password is required|.*\bnot (allowed|in the sudoers)\b)/m;
 const TRUST = 'let the user there run this by sudo without a password';
 
-/** As for a command: what is not known for certain is thrown. */
+/** Converts an HTTP journal result to a step outcome. Throws if the outcome is uncertain, as for shell commands. */
 export function toAnswer(once: HttpOnceAnswer, journal: string): ActOutcome {
   switch (once.kind) {
     case 'ran':

@@ -21,19 +21,22 @@ import { currentRun, journalKey } from './run-id.js';
 
 export interface ActDeps extends RulingDeps {
   readonly rooms: Rooms;
-  /** Folder of the journal on each host. */
+  /** Journal directory on each host. */
   readonly journalDir: string;
-  /** For the calls that Medic sends itself. */
+  /** Journal for the HTTP calls that Medic sends itself. */
   readonly httpJournal: HttpJournal;
   readonly evidence: DescribeDeps;
 }
 
-/** The heartbeat carries an abort to the command; the host's journal, not the heartbeat, guards against a second run. */
+/** Heartbeats deliver an abort to the running command. The host's journal, not the heartbeat, prevents a second run. */
 const BEAT_MS = 1_000;
 
 /**
- * Carries out one step, once: the lease must last, policy is asked again on fresh facts, the approvals are weighed again, the
- * basis is compared field by field, and a journal takes the key before the command starts or the call is sent.
+ * Creates the activity that runs one step at most once.
+ *
+ * It first checks that the lease outlasts the step, re-evaluates policy on fresh facts, revalidates the approvals and
+ * compares the approval facts field by field. A journal records the step's key before the command starts or the call is
+ * sent.
  */
 export function createAct(deps: ActDeps): ActActivities {
   return {
@@ -80,7 +83,10 @@ async function carryOutStep(deps: ActDeps, input: ActInput): Promise<ActOutcome>
   return outcome();
 }
 
-/** The facts of a repair are others once it ran; what was approved with it is how it is taken back. */
+/**
+ * Checks whether a step is the rollback that was approved with the plan. The other approval facts are not compared,
+ * because the repair has changed them.
+ */
 const isInverseOf = (seen: Basis, { describe, call }: Step): boolean =>
   seen.find(({ fact }) => fact === 'undo')?.value === inverseBytes({ kind: 'restore', describe, call });
 
@@ -90,7 +96,10 @@ interface Place {
   readonly key: JournalKey;
 }
 
-/** How the step is carried out, once; the second function says what came of it. Or why it cannot be. */
+/**
+ * Builds a function that runs the step at most once and resolves to a second function, which returns the outcome.
+ * Returns the reason as a string if the step cannot run.
+ */
 function means(
   { deps, room, key }: Place,
   { call, timeoutMs, isCheck, patch }: Step,
@@ -115,7 +124,10 @@ function means(
   };
 }
 
-/** The answer to a query, and what else printed more than the few lines that stand with its outcome, like a play. */
+/**
+ * Stores a step's output as evidence. Used for queries and for output too long to include in the outcome, such as an
+ * Ansible play's.
+ */
 async function keepOutput(
   { head, tail, exitCode, durationMs }: Outcome,
   { call, deps: { evidence, now } }: { readonly call: ShellCall; readonly deps: ActDeps },
@@ -126,7 +138,10 @@ async function keepOutput(
   return printed;
 }
 
-/** Policy and approvals once more, by what is configured now. While a file of it has a mistake nothing runs. */
+/**
+ * Rechecks policy and approvals against the current configuration. Nothing may run while a configuration file is
+ * invalid.
+ */
 async function ruleAgain(
   deps: ActDeps,
   room: Room,

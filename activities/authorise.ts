@@ -9,14 +9,20 @@ import { currentRun } from './run-id.js';
 
 export type AuthoriseDeps = Pick<RulingDeps, 'policy' | 'authority' | 'now'>;
 
-/** Its answers covered the commands, and not all facts that stood beside them. */
+/**
+ * Reason for repeating a request from an older Medic, whose approvals covered the commands but not all the facts shown
+ * with them.
+ */
 const OLD_CARD =
   'an older version of Medic asked this, and a yes to it does not cover all that the card shows: it is asked anew';
 
-/** How long an answer that does not say so may be acted on. */
+/** Validity period of an approval that has no expiry time. */
 const UNSAID_MS = 15 * 60_000;
 
-/** Weighs an answer with the configuration of this moment. `act` does it again, right before each step. */
+/**
+ * Creates the activities that validate an answer against the current configuration. `act` validates it again just
+ * before each step.
+ */
 export function createAuthorise(deps: AuthoriseDeps): AuthoriseActivities {
   return {
     async authorise(input): Promise<Authorisation> {
@@ -36,7 +42,7 @@ export function createAuthorise(deps: AuthoriseDeps): AuthoriseActivities {
   };
 }
 
-/** While medic.yaml has a mistake nothing counts. */
+/** Converts a `MedicError` to a refusal, so that no answer is accepted while medic.yaml is invalid. */
 async function orRefused<T>(weighing: () => Promise<T>): Promise<T | Extract<Authorisation, { kind: 'refused' }>> {
   try {
     return await weighing();

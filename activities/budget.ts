@@ -3,11 +3,11 @@ import type { BudgetActivities } from '../workflows/activity-contract.js';
 import { currentEvent } from './run-id.js';
 
 export interface BudgetDeps {
-  /** `event` is the same over all tries of one activity. */
+  /** Sends a budget notice. `event` is the same across all attempts of one activity. */
   readonly tell: (notice: BudgetNotice & { readonly event: string }) => Promise<void>;
 }
 
-/** Tells people of the budget. */
+/** Creates the activity that sends budget notifications. */
 export function createBudget({ tell }: BudgetDeps): BudgetActivities {
   return {
     async tellBudget(notice) {

@@ -2,8 +2,8 @@ import { setMaxListeners } from 'node:events';
 import { Context } from '@temporalio/activity';
 
 /**
- * The signal that an abort, a lost workflow or the worker's shutdown sends to this activity. One look listens to it with
- * a dozen requests at once, which Node would take for a leak.
+ * Returns the signal that fires when this activity is aborted, its workflow is gone or the worker shuts down. Lifts the
+ * listener limit, because one observation attaches about a dozen requests at once and Node would warn of a leak.
  */
 export function cancellation(): AbortSignal {
   const { cancellationSignal } = Context.current();
@@ -11,7 +11,7 @@ export function cancellation(): AbortSignal {
   return cancellationSignal;
 }
 
-/** Reports a cancelled activity as cancelled: what was interrupted must not count as failed, nor as done. */
+/** Reports a cancelled activity as cancelled, so that interrupted work counts as neither failed nor completed. */
 export async function stopIfCancelled(): Promise<void> {
   if (Context.current().cancellationSignal.aborted) await Context.current().cancelled;
 }

@@ -14,8 +14,8 @@ export interface CapacityQuestion {
 }
 
 /**
- * Classes of causes that must have been refuted before these steps may run; empty unless one of them scales, moves
- * replicas or leaders, or restarts what is healthy in these facts.
+ * Returns the cause classes that must be refuted before these steps may run. The list is empty unless a step scales,
+ * moves replicas or leaders, or restarts a target that is healthy according to `facts`.
  */
 export function upstreamOf({ room, rules, facts, steps }: CapacityQuestion): readonly string[] {
   const { upstream = [] } = room.subject;
@@ -26,7 +26,7 @@ export function upstreamOf({ room, rules, facts, steps }: CapacityQuestion): rea
 
 interface Asked extends Pick<CapacityQuestion, 'room' | 'rules'> {
   readonly step: Step;
-  /** Targets of what is broken. */
+  /** Targets that have a violation. */
   readonly sick: ReadonlySet<Target | null>;
 }
 
@@ -43,7 +43,10 @@ function isAboutCapacity({ room, rules, step, sick }: Asked): boolean {
   }
 }
 
-/** The row of the call is what counts; the action of the catalogue may ask for more. */
+/**
+ * Returns a step's capacity classification. The call's classifier sets the minimum, and the catalogue action can be
+ * stricter.
+ */
 function capacityOf({ subject }: Room, step: Step, kind: CommandClass): Capacity | null {
   const action = subject.actions.find(({ name }) => name === step.action)?.capacity;
   const row = kind.kind === 'mutate' ? kind.capacity : undefined;
@@ -52,7 +55,10 @@ function capacityOf({ subject }: Room, step: Step, kind: CommandClass): Capacity
 
 const isAnything = (kind: CommandClass): boolean => kind.kind === 'mutate' && kind.influence.anything === true;
 
-/** What the row names; the target that the reasoner named only where the row does not know it. */
+/**
+ * Returns the targets that the classifier identifies. Adds the reasoner's target only if the classifier cannot
+ * determine them.
+ */
 function touched({ target }: Step, kind: CommandClass): readonly Target[] {
   if (kind.kind !== 'mutate') return [target];
   const { touches, takesAway, unknown } = kind.influence;

@@ -8,17 +8,20 @@ import type { DeliverActivities } from '../workflows/activity-contract.js';
 import { cancellation } from './cancellation.js';
 
 export interface DeliverDeps {
-  /** The targets of the present configuration, read anew for each try. */
+  /** Returns the configured notification targets. Called again for each attempt. */
   readonly targets: () => Promise<readonly NotifyTarget[]>;
   readonly secret: RequestOptions['secret'];
-  /** Has that ended meanwhile which a notification is about? */
+  /** Checks whether the condition that a notification reports has since ended. */
   readonly isOver: (notification: Notification) => Promise<boolean>;
   readonly now: () => number;
 }
 
 const WITHIN_MS = 10_000;
 
-/** Sends a notification to one target. Repeated by Temporal until it is taken, refused for good, or a day is over. */
+/**
+ * Creates the activity that sends a notification to one target. Temporal retries it until it is accepted or permanently
+ * rejected, for up to a day.
+ */
 export function createDeliver(deps: DeliverDeps): DeliverActivities {
   return {
     async deliver({ notification, target: name }) {
@@ -30,8 +33,8 @@ export function createDeliver(deps: DeliverDeps): DeliverActivities {
 }
 
 /**
- * Alerts are told of by workflows that do not wait for each other: a late one must open nothing that nobody would close, also when
- * the end comes while it is on its way.
+ * Sends a PagerDuty notification. Independent workflows send the trigger and the resolution, so they can arrive out of
+ * order. A late trigger must not leave an alert open, even if the condition ends while the request is in flight.
  */
 async function page(deps: DeliverDeps, target: NotifyTarget, notification: Notification): Promise<string> {
   if (!opensAlert(notification)) return send(deps, target, notification);

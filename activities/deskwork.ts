@@ -12,22 +12,25 @@ export interface DeskworkDeps {
   readonly rooms: Rooms;
   readonly desk: DeskPort;
   readonly archive: Archive;
-  /** The present configuration, read anew for each ticket. */
+  /** Returns the current admission settings. Called again for each ticket. */
   readonly admission: (subject: string) => Promise<Omit<Admission, 'causes'>>;
-  /** How long people are waited for, by the present configuration; recorded at the start of each ticket. */
+  /** Returns the configured timeouts for human responses. Each ticket records them when it starts. */
   readonly waits: () => Promise<WaitsConfig>;
-  /** The history so far as JSON text; `null` when it cannot be fetched. */
+  /** Returns the workflow history so far as JSON, or `null` if it cannot be fetched. */
   readonly history: (workflowId: string, run: string) => Promise<string | null>;
-  /** `event` is the same over all tries of one activity. */
+  /** Sends a ticket notice. `event` is the same across all attempts of one activity. */
   readonly tell: (notice: TicketNotice & { readonly event: string }) => Promise<void>;
   readonly now: () => number;
 }
 
-/** So many tickets may begin at the same moment, and then one after the other. */
+/** Maximum number of tickets that start at once. Further tickets are staggered. */
 const BEGIN_AT_ONCE = 10;
 const BEGIN_APART_MS = 400;
 
-/** Hundreds that all looked around at once would keep the last of them from being filed. Returns how long the next one waits. */
+/**
+ * Creates a rate limiter that returns the next ticket's start delay in milliseconds. Hundreds of tickets investigating
+ * at once would delay the opening of the rest.
+ */
 function inARow(now: () => number): () => number {
   let until = 0;
   return () => {
@@ -36,7 +39,7 @@ function inARow(now: () => number): () => number {
   };
 }
 
-/** Configuration and bookkeeping: short, and harmless to repeat. */
+/** Creates the configuration and bookkeeping activities. All of them are short and safe to retry. */
 export function createDeskwork(deps: DeskworkDeps): DeskworkActivities {
   const { rooms, desk, archive } = deps;
   const waitInARow = inARow(deps.now);

@@ -10,18 +10,20 @@ import { currentRun } from './run-id.js';
 import { storing } from './storing.js';
 
 export interface ExamineDeps {
-  /** Has the tools of an agent work on what was packed for it, and holds nothing else up. */
+  /** Runs an agent's tools on its packed input without blocking other work. */
   readonly run: (
     asked: { readonly agent: string; readonly packed: string; readonly now: number },
     signal?: AbortSignal,
   ) => Promise<AgentReport>;
   readonly evidence: EvidenceStore;
-  /** Values masked wherever they turn up. */
+  /** Values to redact wherever they appear. */
   readonly secrets: readonly string[];
   readonly now: () => number;
 }
 
-/** Runs the tools of an agent on what is kept as evidence. The same material gives the same report. */
+/**
+ * Creates the activity that runs an agent's tools on stored evidence. The same input always produces the same report.
+ */
 export function createExamine({ run, evidence, secrets, now }: ExamineDeps): ExamineActivities {
   return {
     async examine({ agent, id, material, measured = [] }) {

@@ -2,7 +2,7 @@ import type { Instant } from '../src/domain/ids.js';
 import { type Check, fingerprint, isWhole, type Violation } from '../src/domain/monitor/violation.js';
 import type { Subject } from '../src/subject/protocol.js';
 
-/** Everything that is broken in this very picture, without any grace. */
+/** Returns all violations in this cluster state, with no grace period. */
 export function brokenIn<P>(subject: Subject<P>, picture: P, at: Instant): Violation[] {
   return filing(subject).flatMap((invariant) =>
     invariant.check(picture).broken.map((broken) => ({
@@ -14,11 +14,11 @@ export function brokenIn<P>(subject: Subject<P>, picture: P, at: Instant): Viola
   );
 }
 
-/** Invariants that this picture cannot judge, or not for every target. */
+/** Returns the health checks that cannot be evaluated for some or all targets in this cluster state. */
 export const unknownIn = <P>(subject: Subject<P>, picture: P): string[] =>
   gapsIn(subject, picture).map(({ invariant }) => invariant);
 
-/** The same, as checks. */
+/** Returns the results of the health checks that cannot be evaluated for some or all targets. */
 export const gapsIn = <P>(subject: Subject<P>, picture: P): Check[] =>
   filing(subject)
     .map((invariant) => invariant.check(picture))

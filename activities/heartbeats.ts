@@ -1,14 +1,14 @@
 import { Context } from '@temporalio/activity';
 
 /**
- * The SDK sends no beat sooner than this after the one before. Its own rule is 80 % of the heartbeat time-out, by which an
- * abort would reach a call of the model, which is being paid for, only after 12 s.
+ * Minimum interval between the heartbeats that the SDK sends. With its default, 80% of the heartbeat timeout, an abort
+ * would take 12 s to reach a paid model call.
  */
 export const BEAT_THROTTLE_MS = 3_000;
 
 /**
- * Beats until the returned function is called. Cancellation is delivered with a heartbeat's answer, so whatever waits
- * long has to beat; the context is captured here because it is gone inside an abort listener.
+ * Sends heartbeats until the returned function is called. Long waits need them, because cancellation is delivered in
+ * the heartbeat response. Captures the activity context up front, because it is unavailable inside an abort listener.
  */
 export function beat(everyMs: number, details?: () => unknown): () => void {
   const context = Context.current();
@@ -20,9 +20,9 @@ export function beat(everyMs: number, details?: () => unknown): () => void {
 const STILL_HERE_MS = 1_000;
 
 /**
- * The same activities, each saying that it is still here once a second: a worker that dies in one of them is noticed
- * by its heartbeat time-out instead of by the longest that it may take. What ends sooner sends no beat at all. Not for
- * activities whose beats carry something.
+ * Wraps activities so that each sends a heartbeat every second. A dead worker is then detected by the heartbeat timeout
+ * rather than the activity's overall timeout. Activities that finish within a second send none. Do not use this for
+ * activities whose heartbeats carry details.
  */
 export function beating<A extends object>(activities: A): A {
   const wrapped = Object.entries(activities).map(([name, activity]) => [

@@ -25,11 +25,13 @@ import { withTrial } from './trial.js';
 export interface JudgeDeps extends RulingDeps {
   readonly rooms: Rooms;
   readonly onRuling: (kind: RulingKind) => void;
-  /** Values masked wherever they turn up. */
+  /** Values to redact wherever they appear. */
   readonly secrets: readonly string[];
 }
 
-/** Expands a draft into steps and rules on them, with the present policy and fresh facts. */
+/**
+ * Creates the activity that expands drafts into steps and evaluates them against the current policy and fresh facts.
+ */
 export function createJudge(deps: JudgeDeps): JudgeActivities {
   return {
     async judge(asked): Promise<Judgement> {
@@ -100,7 +102,7 @@ const refusal = ({ proposal }: JudgeInput, reason: string): Judgement => ({
   upstream: [],
 });
 
-/** Whoever proposes a playbook proposes all its steps. */
+/** Expands a draft that names a playbook into all of the playbook's steps. */
 function stepsOfPlaybook({ subject }: Room, draft: StepDraft): readonly StepDraft[] {
   const playbook = draft.kind === 'action' && subject.playbooks?.find(({ name }) => name === draft.action);
   if (!playbook) return [draft];
@@ -130,10 +132,10 @@ function inputsFor(
   return Promise.all(steps.map((step) => judgeInputFor(deps, room, { ...rest, step, cause: proposal.cause })));
 }
 
-/** A free call gets this long; catalogued actions say it themselves. */
+/** Timeout for an ad hoc call. Catalogue actions define their own. */
 const CALL_TIMEOUT_MS = 30_000;
 
-/** `null`: the catalogue has no such action. */
+/** Converts a draft to a step. Returns `null` if the action is not in the catalogue. */
 function toStep(
   { subject }: Room,
   { picture }: Facts,
@@ -161,14 +163,17 @@ function toStep(
   );
 }
 
-/** What a person does about code. The call is the one that they type, in a repository of theirs. */
+/** Builds the manual step for a code patch. Its call is the command that the user runs in their own repository. */
 const byHand = (ticket: TicketId, { describe, patch, target }: Extract<StepDraft, { kind: 'patch' }>): Step => ({
   ...{ describe, action: null, target, patch, timeoutMs: CALL_TIMEOUT_MS },
   call: { kind: 'shell', host: 'you', command: `medic patch ${ticket} x.patch && git apply --recount x.patch` },
   inverse: { kind: 'none', why: `Medic changes nothing; by hand: deploy ${patch.revision} again` },
 });
 
-/** What a person says of taking it back is shown; as nobody has tried it, two people still answer for the step. */
+/**
+ * Returns the rollback for an ad hoc call. A user-supplied rollback is displayed but untested, so the step still needs
+ * two approvers.
+ */
 function inverseOf(call: Call, rules: Rules, undo?: string): Inverse {
   const { worst } = classify(call, rules);
   const isQuery = worst.kind === 'read' || (worst.kind === 'mutate' && worst.query !== undefined);

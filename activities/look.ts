@@ -17,10 +17,10 @@ import { storing } from './storing.js';
 export interface LookDeps {
   readonly rooms: Rooms;
   readonly evidence: EvidenceStore;
-  /** Values masked wherever they turn up. */
+  /** Values to redact wherever they appear. */
   readonly secrets: readonly string[];
   readonly now: () => number;
-  /** `null`: the call is a read and may run; else why not. */
+  /** Returns the reason for refusing a call, or `null` if the call is read-only and may run. */
   readonly refuses: (room: Room, call: Call) => string | null;
   readonly onLook: (call: Call) => void;
 }
@@ -28,7 +28,10 @@ export interface LookDeps {
 const LOOK_TIMEOUT_MS = 10_000;
 const MAX_BODY_BYTES = 256 * 1024;
 
-/** Read-only queries. A non-zero exit, a refusal or a silent port is evidence, not a failure. */
+/**
+ * Creates the read-only query activities. A non-zero exit code, a refusal or an unresponsive port is recorded as
+ * evidence and does not fail the activity.
+ */
 export function createLook(deps: LookDeps): Pick<LookActivities, 'look' | 'lookAtPicture'> {
   const describe = (seen: Parameters<typeof describeEvidence>[0]) =>
     storing(describeEvidence(seen, { store: deps.evidence, known: deps.secrets }));
@@ -85,7 +88,10 @@ export function createLook(deps: LookDeps): Pick<LookActivities, 'look' | 'lookA
   };
 }
 
-/** The rules ask on for nothing if it is not what was expected; a model would have to be paid for another turn. */
+/**
+ * Chooses the initial queries. The rules reasoner starts with the remembered cause, since extra turns are free. A model
+ * gets all initial queries to save a paid turn.
+ */
 function firstLooks(
   { subject, reasoner }: Room,
   {
@@ -99,13 +105,13 @@ function firstLooks(
   return expected ?? subject.firstLooks?.(violations, picture) ?? [];
 }
 
-/** Exit 0 or HTTP 2xx, and whole. */
+/** Checks whether the response is complete and has exit code 0 or an HTTP 2xx status. */
 function isGood(call: Call, { exit, failure }: Answer): boolean {
   if (exit === null || failure !== undefined) return false;
   return call.kind === 'shell' ? exit === 0 : exit >= 200 && exit < 300;
 }
 
-/** What clients of the service keep is none of ours. */
+/** Redacts customer data from the response. */
 const masked = ({ subject }: Room, call: Call, answer: Answer): Answer => ({
   ...answer,
   body: subject.maskAnswer?.(call, answer.body) ?? answer.body,

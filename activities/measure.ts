@@ -10,14 +10,14 @@ import { cancellation } from './cancellation.js';
 import { storing } from './storing.js';
 
 export interface MeasureDeps {
-  /** The medic.yaml in force. */
+  /** Returns the active medic.yaml configuration. */
   readonly medic: () => Promise<Parameters<typeof measuredDeploys>[0]>;
   readonly evidence: DescribeDeps;
   readonly env: NodeJS.ProcessEnv;
   readonly now: () => number;
 }
 
-/** Asks the Prometheus of the team how a service was before and after a deploy. */
+/** Creates the activities that query the team's Prometheus for a service's metrics before and after a deploy. */
 export function createMeasure({ medic, evidence, env, now }: MeasureDeps): MeasureActivities {
   return {
     async yardstick({ material }): Promise<Yardstick | null> {
@@ -32,7 +32,7 @@ export function createMeasure({ medic, evidence, env, now }: MeasureDeps): Measu
       const call = promRange(objective.query ?? objective.series, { from, until });
       const began = now();
       const { status, body, failure } = await prometheus.ask(call, cancellation());
-      // It may be back in a moment.
+      // Throw to trigger a retry, since the outage may be brief.
       if (status === null || status >= 500) throw new Error(`Prometheus: ${failure ?? `HTTP ${status}`}`);
       const isGood = status < 300;
       const says = isGood ? prometheus.describe(call, body) : null;

@@ -9,12 +9,18 @@ import { storing } from './storing.js';
 export interface MemoryDeps {
   readonly rooms: Rooms;
   readonly knowledge: KnowledgeBase;
-  /** Settings of a subject that are not as shipped, with what is known of them. Never throws for a silent one. */
+  /**
+   * Returns a subject's non-default settings and what is known about them. Does not throw if the subject is not
+   * responding.
+   */
   readonly settings: (subject: string) => Promise<readonly OddSetting[]>;
   readonly now: () => number;
 }
 
-/** What earlier incidents tell, before a ticket looks at anything; and what it leaves to the next one. */
+/**
+ * Creates the activities that recall earlier incidents before a ticket investigates, and record its findings for later
+ * tickets.
+ */
 export function createMemory({ rooms, knowledge, settings, now }: MemoryDeps): MemoryActivities {
   return {
     async recall({ ticket, violations }) {
@@ -36,7 +42,7 @@ export function createMemory({ rooms, knowledge, settings, now }: MemoryDeps): M
   };
 }
 
-/** Asking again does not make a folder writable. */
+/** Rethrows an error, marking permission errors as non-retryable. Retrying cannot make a directory writable. */
 function unlessDenied(error: unknown): never {
   const { code, message } = error as NodeJS.ErrnoException;
   if (code !== 'EACCES' && code !== 'EROFS' && code !== 'EPERM') throw error;

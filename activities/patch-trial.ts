@@ -3,14 +3,17 @@ import type { Ruling, StepRuling } from '../src/domain/approval/proposal.js';
 import { fitToShow, withoutSecrets } from '../src/domain/text/clean.js';
 import type { Room } from './room.js';
 
-/** Of any trial of a step. */
+/** Dependencies shared by all dry runs of a step. */
 export interface TrialDeps {
-  /** Values masked wherever they turn up. */
+  /** Values to redact wherever they appear. */
   readonly secrets: readonly string[];
   readonly signal: AbortSignal | undefined;
 }
 
-/** A patch is shown whole, with what its test said. One that does not apply or breaks the test is no proposal for people. */
+/**
+ * Tests a patch and attaches the full diff and the test result. A patch that does not apply or fails its test is
+ * forbidden, so it never reaches an approver.
+ */
 export async function withPatchTrial(
   { patches }: Pick<Room, 'patches'>,
   { patch, ruled }: { readonly patch: Patch; readonly ruled: StepRuling },

@@ -11,8 +11,8 @@ import { currentRun } from './run-id.js';
 type PermissionDeps = Pick<RulingDeps, 'policy' | 'authority' | 'now'>;
 
 /**
- * Why a step may not run, whatever was approved, or why what was approved is not enough: weighed with the configuration
- * of this moment, against the basis that is compared with the facts, and so with the very bytes of the command.
+ * Returns the reason why a step is forbidden or lacks sufficient approvals, or `null` if it may run. Approvals are
+ * validated against the current configuration and the approval facts, which include the exact bytes of the command.
  */
 export async function whyNot(deps: PermissionDeps, input: ActInput, ruling: Ruling): Promise<string | null> {
   if (ruling.kind === 'read' || ruling.kind === 'pre-approved') return null;
@@ -22,7 +22,7 @@ export async function whyNot(deps: PermissionDeps, input: ActInput, ruling: Ruli
   const asked = { subject: actsOn(input), ruling: ruling.kind, steps: [input.plan] };
   const { authority, matter } = await matterOf(deps, asked);
   const basisHash = basisHashOf(input.basis);
-  // What was approved covers taking it back, also when the approval has run out since.
+  // An approval also covers the rollback, even if the approval has since expired.
   const now = input.undoes ?? instant(deps.now());
   const scales: Scales = { authority, matter, run: currentRun(), proposal: input.proposal, basisHash, now };
   return whyNotEnough(scales, input.approvals ?? [inOldForm(input, { basisHash, now })]);
@@ -39,7 +39,7 @@ function whyNotEnough(scales: Scales, approvals: readonly Approval[]): string | 
   return [...lost, `it has ${stand.length} of ${people} approvals`].join('; ');
 }
 
-/** An approval by a workflow of 0.1, which could not tell whose it was. */
+/** Builds an approval for a version 0.1 workflow, which could not pass the full approval record. */
 function inOldForm(
   { proposal, approvedBy }: ActInput,
   { basisHash, now }: { readonly basisHash: string; readonly now: Instant },

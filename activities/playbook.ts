@@ -4,11 +4,14 @@ import type { Rooms } from './room.js';
 
 export interface PlaybookDeps {
   readonly rooms: Rooms;
-  /** The present policy of a subject. */
+  /** Returns a subject's current policy. */
   readonly policy: (subject: string) => Promise<PolicyFile>;
 }
 
-/** Finds the playbook that an agent may have run on a service: one that is pre-approved for it goes first. */
+/**
+ * Creates the activity that finds a playbook for an agent to run on a service. Prefers one that is pre-approved for the
+ * agent.
+ */
 export function createPlaybook({ rooms, policy }: PlaybookDeps): PlaybookActivities {
   return {
     async playbookFor({ subject, agent, cause }) {

@@ -6,8 +6,8 @@ import type { OpenSubject } from '../src/subject/type.js';
 import type { TicketTimes } from '../workflows/contract.js';
 
 /**
- * One subject with everything activities need to work on it. `P` is the subject's picture; activities only pass it
- * from the subject's eyes to its pure functions.
+ * A subject and everything that activities need to work on it. `P` is the subject's cluster state, which activities
+ * only pass from its observer to its pure functions.
  */
 export interface Room<P = unknown> extends OpenSubject<P> {
   readonly reasoner: Reasoner;
@@ -15,17 +15,20 @@ export interface Room<P = unknown> extends OpenSubject<P> {
   readonly times: TicketTimes;
 }
 
-/** The rooms of this worker by the name of their subject. */
+/** This worker's subject contexts, keyed by subject name. */
 export type Rooms = ReadonlyMap<string, Room>;
 
-/** A subject that this worker was not told about is a fault of its configuration; retrying on another worker may help. */
+/**
+ * Returns a subject's context. Throws if this worker is not configured for the subject, in which case a retry on
+ * another worker may succeed.
+ */
 export function roomOf(rooms: Rooms, subject: string): Room {
   const room = rooms.get(subject);
   if (!room) throw new Error(`this worker has no subject named ${subject}`);
   return room;
 }
 
-/** Everything a call about this subject is classified by. */
+/** Returns the rules used to classify calls to this subject. */
 export const rulesOf = ({ subject, endpoints, hosts }: Room, self: SelfScope): Rules => ({
   commandRows: subject.commandRows,
   httpRows: subject.httpRows,

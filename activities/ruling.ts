@@ -17,34 +17,37 @@ import { type Room, rulesOf } from './room.js';
 
 export interface RulingDeps {
   readonly desk: Pick<DeskPort, 'recentRuns'>;
-  /** The present policy and agent, read anew for each ruling. */
+  /** Returns the current policy. The policy and the agent are reloaded for each decision. */
   readonly policy: (subject: string) => Promise<PolicyFile>;
   readonly agent: (name: string) => Promise<Agent>;
-  /** Who may answer, read anew as well. Rejects with `MEDIC_CONFIG_*` while medic.yaml has a mistake. */
+  /** Reloads and returns the approver configuration. Rejects with `MEDIC_CONFIG_*` while medic.yaml is invalid. */
   readonly authority: () => Promise<Authority>;
   readonly self: SelfScope;
   readonly now: () => number;
 }
 
-/** Fresh facts about the subject, and when they were taken. */
+/** A fresh cluster state and the time at which it was observed. */
 export interface Facts {
   readonly picture: unknown;
   readonly at: Instant;
 }
 
-/** A picture older than this many samples is no basis for a ruling. */
+/** Maximum age, in sample intervals, of the cluster state used for a policy decision. */
 export const MAX_PICTURE_AGE_SAMPLES = 3;
 
-/** These make people answer, or answer again. */
+/** Policy decisions that lead to a new or repeated approval request. */
 const ASKING: readonly RulingKind[] = ['needs-approval', 'unproven'];
 
-/** A busy subject answers late for a second or two, seldom longer. */
+/** Time allowed for a missing reading to arrive. A busy subject is rarely slow for more than a second or two. */
 const GAP_MS = 3_000;
 const LOOK_AGAIN_MS = 500;
 
 /**
- * Rules on fresh facts. An answer that comes too late is a gap, and a gap makes another basis: before people are asked for its
- * sake, the subject is looked at again, once at least and for some seconds. What runs without them does not wait for that.
+ * Makes a policy decision on fresh facts.
+ *
+ * A late response leaves a missing reading, which changes the approval facts. If readings are missing and the decision
+ * needs an approver, the subject is polled again, at least once and for a few seconds. Steps that need no approval are
+ * not delayed.
  */
 export async function onFreshFacts<R extends { readonly ruling: Ruling }>(
   room: Room,
@@ -69,11 +72,17 @@ export async function onFreshFacts<R extends { readonly ruling: Ruling }>(
   }
 }
 
-/** A gap may close with the next look; what is never told will not. */
+/**
+ * Checks whether another observation could supply a missing reading. Data that the subject never provides does not
+ * count.
+ */
 const mayTellMore = ({ gap, unlisted }: QuorumPicture): boolean =>
   gap !== null || (unlisted !== undefined && !isNotAvailable(unlisted.why));
 
-/** What the policy kernel is asked about one step: when judging, and again, on newer facts, right before acting. */
+/**
+ * Builds the policy engine's input for one step. Called when the step is first evaluated, and again with newer facts
+ * just before it runs.
+ */
 export async function judgeInputFor(
   { desk, policy, agent, authority, self, now }: RulingDeps,
   room: Room,
@@ -84,7 +93,7 @@ export async function judgeInputFor(
     readonly agent: string;
     readonly facts: Facts;
     readonly key?: string;
-    /** Why a person has to decide this time, beside what the action itself says. */
+    /** Reason why approval is needed this time, used if the action itself gives none. */
     readonly askFirst?: string;
   },
 ): Promise<StepToJudge> {
@@ -97,7 +106,7 @@ export async function judgeInputFor(
   const isUndo = ask.phase === 'undoing';
   const { picture } = ask.facts;
   const { target } = ask.step;
-  // What takes a step back is no further run of the action.
+  // A rollback does not count as another run of the action.
   const runs = isUndo
     ? 0
     : await recentActs(desk, room, policyFile, { step: ask.step, agent: scope.name, except: ask.key });
@@ -111,7 +120,7 @@ export async function judgeInputFor(
     policy: policyFile,
     rules: rulesOf(room, self),
     quorum: room.subject.quorum(picture),
-    // What takes a step back has the step's effect as its precondition.
+    // The precondition of a rollback is that the step's effect is present.
     precondition: patchState(room, ask) ?? action?.[isUndo ? 'isDone' : 'precondition'](picture, target) ?? null,
     recentActs: runs,
     askFirst: isUndo ? null : (action?.askFirst?.(picture, target, runs) ?? ask.askFirst ?? null),
@@ -121,7 +130,10 @@ export async function judgeInputFor(
   };
 }
 
-/** A patch may always be asked for; it counts as done once people have deployed it. */
+/**
+ * Returns the precondition of a patch step. A patch can always be proposed, and it counts as done once the team has
+ * deployed it.
+ */
 function patchState(
   { patches }: Room,
   { step, phase, facts }: { readonly step: Step; readonly phase: Phase; readonly facts: Facts },
@@ -131,7 +143,7 @@ function patchState(
   return patches.isDeployed(facts.picture, step.patch);
 }
 
-/** What has to be approved, and who may approve what, by the configuration of this moment. */
+/** Returns the approval request and the approver rules from the current configuration. */
 export async function matterOf(
   deps: Pick<RulingDeps, 'policy' | 'authority'>,
   { subject, ruling, steps }: Pick<Matter, 'subject' | 'ruling' | 'steps'>,

@@ -2,14 +2,14 @@ import { activityInfo } from '@temporalio/activity';
 import type { StepRef } from '../workflows/activity-contract.js';
 
 /**
- * The run as the activity sees it. Only this may key what outlives a reset: the workflow itself replays its kept
- * prefix under the new run id.
+ * Returns the workflow run ID as seen by the activity. Use only this ID to key data that outlives a reset, because the
+ * workflow replays its retained history under the new run ID.
  */
 export const currentRun = (): string => activityInfo().workflowExecution?.runId ?? 'no-workflow';
 
-/** Names what this activity tells of; the same over all its tries. */
+/** Returns an ID for the event that this activity reports. The ID is the same across all attempts. */
 export const currentEvent = (): string => `${currentRun()}.${activityInfo().activityId}`;
 
-/** Key of one act in the host's journal. */
+/** Returns the key of one action in the host's journal. */
 export const journalKey = (run: string, ref: Omit<StepRef, 'ticket'>): string =>
   `${run}.${ref.proposal}.${ref.step}.${ref.try}`;

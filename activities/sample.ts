@@ -14,7 +14,10 @@ export interface SampleDeps {
   readonly now: () => number;
 }
 
-/** One sample of a proof: our own client and the host's witness, never the reasoner. */
+/**
+ * Creates the activity that takes one verification sample. It relies on Medic's own client and the host's process
+ * status, never on the reasoner.
+ */
 export function createSample({ rooms, now }: SampleDeps): Pick<LookActivities, 'sample'> {
   return {
     async sample({ ticket, subject, cause, concern = EVERYTHING }): Promise<ProofSample> {
@@ -48,7 +51,10 @@ export function createSample({ rooms, now }: SampleDeps): Pick<LookActivities, '
 
 const EVERYTHING: Concern = { targets: [], before: [] };
 
-/** What the ticket is about, and what the act could have harmed: not what somebody ordered meanwhile. */
+/**
+ * Checks whether a violation counts against the repair, because the ticket covers it or the action could have caused
+ * it. Unrelated configuration changes do not count.
+ */
 function speaksAgainst({ subject }: Room, concern: Concern, violation: Violation): boolean {
   if (isAbout(concern, violation)) return true;
   const isOrdered = subject.invariants.some(({ name, ordered }) => ordered && name === violation.invariant);
@@ -56,8 +62,8 @@ function speaksAgainst({ subject }: Room, concern: Concern, violation: Violation
 }
 
 /**
- * What a person stopped meanwhile speaks against no repair, as long as nothing critical comes of it: else the repair would be taken
- * back for it. Whether the cause is gone is another question.
+ * Excludes non-critical violations on targets that an operator has deliberately stopped, which would otherwise cause
+ * the repair to be rolled back. Whether the cause is gone is checked separately.
  */
 function asWanted(room: Room, picture: unknown, all: readonly Violation[]) {
   const expected = room.subject.expectations?.(picture) ?? [];
@@ -67,7 +73,7 @@ function asWanted(room: Room, picture: unknown, all: readonly Violation[]) {
   return { broken: all.filter((violation) => whyWanted(violation) === undefined), wanted: [...wanted] };
 }
 
-/** The cause `other` has no test, so it can never be proven gone. */
+/** Checks whether the cause is gone. The cause `other` has no test, so its result is always unknown. */
 function causeGone(room: Room, picture: unknown, cause: { class: string; target: string }): Judged {
   const known = room.subject.causes.find((c) => c.class === cause.class);
   return known?.isGone(picture, cause.target) ?? { verdict: 'unknown', reason: `no test for the cause ${cause.class}` };

@@ -16,8 +16,10 @@ export interface SettleDeps {
 }
 
 /**
- * What became of an act whose outcome is unknown: the journal says whether and how the command ran or the call was sent,
- * a fresh picture whether its effect is there. Nothing is run or sent again, nor late by a worker that was given up for lost.
+ * Creates the activity that resolves an action with an unknown outcome.
+ *
+ * The journal shows whether the command or call ran and how it ended. A fresh cluster state shows whether it took
+ * effect. Nothing is run or sent again, and a worker that was presumed lost cannot start it late.
  */
 export function createSettle(deps: SettleDeps): Pick<LookActivities, 'settle'> {
   return {
@@ -64,7 +66,10 @@ async function onHost({ deps, room, key, look, host: name }: OnHost): Promise<Fo
   };
 }
 
-/** Whoever sent it is gone, so one without an end is not under way any more; whether it arrived only its effect tells. */
+/**
+ * Interprets an HTTP journal entry. The sender is gone, so a call with no recorded end is no longer in flight. Only its
+ * effect can show whether it arrived.
+ */
 function ofCall(entry: HttpEntry): Found {
   if (entry.state === 'none') return { entry: 'none', exit: null, says: 'it was never sent' };
   if (entry.state === 'started') return { entry: 'finished', exit: null, says: 'it was sent and no end is recorded' };
@@ -74,11 +79,11 @@ function ofCall(entry: HttpEntry): Found {
 
 interface Asked {
   readonly found: Found;
-  /** It takes back what ran at its place. */
+  /** True if the action rolls back the step at the same position in the plan. */
   readonly isUndo: boolean;
 }
 
-/** A call that is no catalogued action has no test of its effect. */
+/** Checks whether a step took effect. The result is unknown for a call that is not a catalogue action. */
 async function whetherDone(
   room: Room,
   plan: Pick<Step, 'action' | 'target'>,
@@ -88,7 +93,7 @@ async function whetherDone(
   if (!action) return { verdict: 'unknown', reason: 'a free call has no test of its effect' };
   if (action.ofPlaybook?.endTells) return byItsEnd(found);
   const effect = action.isDone(await room.eyes.observe('placement', cancellation()), plan.target);
-  // What takes a step back is done when the effect of that step is gone.
+  // A rollback is done when the effect of the original step is gone.
   return isUndo ? opposite(effect) : effect;
 }
 

@@ -1,7 +1,7 @@
 import { ApplicationFailure } from '@temporalio/common';
 import { MedicError } from '../src/domain/errors.js';
 
-/** What was stored. A store that takes nothing is told in words, see `notStored`. */
+/** Awaits a write and converts storage errors to readable activity failures. See `notStored`. */
 export async function storing<T>(stored: Promise<T>): Promise<T> {
   try {
     return await stored;
@@ -11,8 +11,10 @@ export async function storing<T>(stored: Promise<T>): Promise<T> {
 }
 
 /**
- * A full disk, or a store that does not answer, as a failure that is tried again: it may be mended. Its message is all that people see
- * of it, in a brief, a log or the pending activity, so code and next step stand there. `null`: it is something else.
+ * Converts a full disk or an unreachable store to a retryable failure, since an operator may fix it. The message
+ * includes the code and the next step, because handoff summaries, logs and pending activities show nothing else.
+ *
+ * @returns `null` for any other error.
  */
 export const notStored = (error: unknown): ApplicationFailure | null =>
   error instanceof MedicError && NOT_STORED.includes(error.code)

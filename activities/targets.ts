@@ -2,7 +2,10 @@ import type { LookActivities } from '../workflows/activity-contract.js';
 import { cancellation } from './cancellation.js';
 import { type Rooms, roomOf } from './room.js';
 
-/** The members of a subject by name, from a fresh picture: what a maintenance window may be on. */
+/**
+ * Creates the activity that lists a subject's current member names, which are the valid targets of a maintenance
+ * window.
+ */
 export function createTargets({ rooms }: { readonly rooms: Rooms }): Pick<LookActivities, 'targets'> {
   return {
     async targets({ subject: name }) {

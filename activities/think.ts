@@ -11,16 +11,19 @@ import { currentRun } from './run-id.js';
 import { notStored } from './storing.js';
 
 export interface ThinkDeps {
-  /** By the name of the subject, or of the agent whose errand it is. */
+  /** Subject contexts keyed by subject name, or by agent name for an agent run. */
   readonly rooms: ReadonlyMap<string, Pick<Room, 'reasoner'>>;
   readonly evidence: EvidenceStore;
-  /** Told of each model that gave no thought, once. */
+  /** Called once for each model failure. */
   readonly onFailure?: (failure: ModelFailureNote) => void;
 }
 
 const BEAT_MS = 3_000;
 
-/** Turns a digest into one next step; the bodies of the evidence come from the evidence store. */
+/**
+ * Creates the activity that turns the reasoner input into one next step. Evidence bodies are loaded from the evidence
+ * store.
+ */
 export function createThink({ rooms, evidence, onFailure }: ThinkDeps): ThinkActivities {
   return {
     async think({ digest }) {
@@ -39,7 +42,7 @@ export function createThink({ rooms, evidence, onFailure }: ThinkDeps): ThinkAct
       try {
         return await reasoner.reason(digest, { body, signal: cancellation(), attempt });
       } catch (error) {
-        // The next try learns from the last heartbeat what this one paid for and why it failed.
+        // The next attempt reads this attempt's paid calls and failures from the last heartbeat.
         Context.current().heartbeat(carried(attempt));
         await stopIfCancelled();
         throw notStored(error) ?? failureOf(error);
@@ -66,7 +69,7 @@ function thisAttempt(): Attempt {
   };
 }
 
-/** What a coded error says does not change by asking again; an overloaded model may answer later. */
+/** Converts a reasoner error to an activity failure. A `MedicError` is not retried, but an overloaded model is. */
 function failureOf(error: unknown): unknown {
   if (error instanceof MedicError)
     return ApplicationFailure.create({ type: error.code, message: error.message, nonRetryable: true, cause: error });

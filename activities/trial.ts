@@ -4,15 +4,15 @@ import { collect, whyNoExit } from '../src/host/collect.js';
 import { type TrialDeps, withPatchTrial } from './patch-trial.js';
 import type { Room } from './room.js';
 
-/** Below the time that ruling may take. */
+/** Dry-run timeout. Must be shorter than the timeout of the policy activity. */
 const TRIAL_MS = 40_000;
 const MOST_BYTES = 64 * 1024;
 const MOST_LINES = 40;
 const LONGEST_LINE = 200;
 
 /**
- * What a step would change, by its own word when it is only tried. One that cannot be tried is for a person to decide, whatever policy
- * approved before.
+ * Dry-runs a step and attaches the changes that it reports. If the dry run fails, the step needs approval even if
+ * policy pre-approved it.
  */
 export async function withTrial(
   room: Pick<Room, 'subject' | 'hosts' | 'patches'>,
@@ -37,7 +37,10 @@ export async function withTrial(
   return { ...ruled, ruling: worst([ruled.ruling, asks]), trial: lines };
 }
 
-/** Tasks with what they would change, without times, rulers and results, which differ from one trial to the next. */
+/**
+ * Extracts the tasks and their changes from dry-run output. Drops timings, separators and results, which vary between
+ * runs.
+ */
 function toldBy(output: string): readonly string[] {
   const lines = output
     .split(/\\u000d\n|\n/)

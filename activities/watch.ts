@@ -17,39 +17,47 @@ export interface WatchDeps {
   readonly rooms: Rooms;
   readonly desk: DeskPort;
   readonly now: () => number;
-  /** Of the subjects that are watched here. Absent: all of them, for as long as it takes. */
+  /**
+   * This worker's share of the monitored subjects. If omitted, the worker monitors all subjects and never hands one
+   * over.
+   */
   readonly share?: WatchShare;
-  /** Told after each sample: for metrics and `medic status`. */
+  /** Called after each sample to update metrics and `medic status`. */
   readonly onSample: (subject: string, at: Instant, reported: boolean, gaps: SampleGaps) => void;
   readonly warn: (message: string, fields: Record<string, unknown>) => void;
 }
 
-/** What one sample could not see. */
+/** Readings that were missing from one sample. */
 export interface SampleGaps {
   /** Checks that had no result at all. */
   readonly unknown: readonly string[];
   readonly coverage: Coverage;
 }
 
-/** What one worker watches, where there are several. */
+/** Tracks the subjects that one worker monitors when there are several workers. */
 export interface WatchShare {
-  /** Returns what says that the watch has ended. */
+  /** Registers a watch and returns a function to call when it ends. */
   begin(subject: string): () => void;
-  /** Is it for another worker to go on with the subject that is asked about? */
+  /** Checks whether this worker has too many subjects and should hand the current one to another worker. */
   isOneTooMany(): boolean;
 }
 
-/** Samples of one `watch`; then the patrol starts the next, with whatever code the worker runs by then. */
+/**
+ * Number of samples per `watch` activity. The monitor workflow then starts a new one, which picks up the worker's
+ * current code.
+ */
 const SAMPLES_PER_WATCH = 600;
 const KEEP_ALIVE_MS = 60_000;
 const BEAT_MS = 1_000;
 
 /**
- * The patrol's eyes. Each watch begins with an empty memory, so after a restart nothing is cleared before it was seen
- * clean again; what is broken is filed again by the same fingerprint and joins its ticket.
+ * Creates the polling activity of the monitor workflow.
+ *
+ * Each watch starts with empty state, so after a restart no violation clears until its target is seen healthy again. An
+ * ongoing violation is reported with the same fingerprint and joins its existing ticket.
  */
 export function createWatch(deps: WatchDeps): WatchActivities {
-  // Kept across watches, so that a source that stops near the end of one is still known to have worked.
+  // Shared across watches, so that a source that fails near the end of one watch is still known to have worked.
   const histories = new Map<string, CheckHistories>();
   return {
     async watch({ subject }) {
@@ -112,10 +120,16 @@ const gapsOf = (checks: readonly Check[], sources: readonly MissingSource[]): Sa
   },
 });
 
-/** A watch that ends here begins anew elsewhere, and counts the samples of what is broken from one again. */
+/**
+ * Checks that there are no active or suspected violations. Only then is a handover safe, because the next worker
+ * restarts the count of failing samples.
+ */
 const isCalm = ({ active, suspect }: Findings): boolean => active.length + suspect.length === 0;
 
-/** Reports on change and as a keep-alive. What could not be delivered is told again with the next sample. */
+/**
+ * Creates a reporter that sends findings when they change and as a keep-alive. A failed report is retried with the next
+ * sample.
+ */
 function createReporter({ desk, now, warn }: WatchDeps, { name: subject, rules }: Room['subject']) {
   const watch = randomUUID();
   const givenOutMs = Context.current().info.currentAttemptScheduledTimestampMs;
@@ -137,6 +151,9 @@ function createReporter({ desk, now, warn }: WatchDeps, { name: subject, rules }
   };
 }
 
-/** What counts as a change: who is active and how severely, suspect or judged; not the ages in the messages. */
+/**
+ * Summarises findings for change detection. Covers active violations with their severity, and the suspected and
+ * evaluated checks. Ignores messages, which contain changing ages.
+ */
 const outline = ({ active, suspect, judged }: Findings): string =>
   JSON.stringify([active.map((v) => `${v.fingerprint} ${v.severity}`).sort(), [...suspect].sort(), [...judged].sort()]);

@@ -20,12 +20,12 @@ import { BUDGET_ID } from '../workflows/contract.js';
 import { measuredCommit } from './commit.js';
 
 /*
- * What the budget adds to a paid call: reservations and settlements against a real server with a database file, one after
- * the other and by four clients at once.
+ * Measures the overhead that the budget adds to a paid call. Runs reservations and settlements against a real server
+ * with a database file, first serially and then from four concurrent clients.
  *
  *     node dist/bench/budget.js [--calls 1000] [--out FILE] [--note TEXT]
  *
- * Exit 1 when the sums are not exact or the carried state is not below its bound.
+ * Exits with 1 if the totals are not exact or the carried state reaches its size limit.
  */
 
 const QUEUE = 'bench-budget';
@@ -98,7 +98,7 @@ const worker = (connection: NativeConnection): Promise<Worker> =>
     sinks: storySink(() => {}, 'live'),
   });
 
-/** All calls by so many clients, each reserving and settling one after the other. */
+/** Splits the calls across `clients` concurrent clients, each of which reserves and settles serially. */
 async function oneRun(client: Client, { calls, clients }: { calls: number; clients: number }) {
   const before = new Set((await histories(client)).map(({ run }) => run));
   const took: Took = { reserve: [], settle: [] };
@@ -162,7 +162,7 @@ function percentiles(ms: readonly number[]) {
   return { p50: at(0.5), p95: at(0.95), max: at(1) };
 }
 
-/** All runs of the budget so far and the length of their histories. */
+/** Returns all runs of the budget workflow and their history lengths. */
 async function histories(client: Client): Promise<{ run: string; events: number }[]> {
   const seen: { run: string; events: number }[] = [];
   for await (const { runId } of client.workflow.list({ query: `WorkflowId = "${BUDGET_ID}"` })) {

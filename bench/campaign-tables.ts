@@ -12,7 +12,7 @@ const FAULTS = [
   '|---|---|---|---|---|---|---|---|',
 ];
 
-/** The committed tables of `docs/results.md`: who did how well, and each fault. */
+/** Renders the tables committed in `docs/results.md`, with results per operator and per fault. */
 export function campaignTables({ campaign, trials }: Pick<Exported, 'campaign' | 'trials'>): string {
   const nobody = campaign.arms.flatMap(({ name, operator }) => (operator === 'none' ? [name] : []));
   const { arms, faults, voids } = scoresOf(trials, nobody);
@@ -43,8 +43,9 @@ const rangeWords = ({ low, high }: Interval): string => `${Math.round(100 * low)
 const seconds = (ms: number | null): string => (ms === null ? '-' : `${(ms / 1_000).toFixed(1)} s`);
 
 /**
- * Campaign 113 of pikehouse/operator (2026-02-15, Claude Sonnet 4.5 on cloud machines), from the data that pikehouse/operator-campaigns
- * publishes: wins as reported, and those of them in which a command is on record that takes the fault away.
+ * Results of campaign 113 of pikehouse/operator (2026-02-15, Claude Sonnet 4.5 on cloud machines), from the data
+ * published in pikehouse/operator-campaigns. Each row has the reported passes and the number of those with a recorded
+ * command that removes the fault.
  */
 const EARLIER: readonly (readonly [fault: string, reported: number, onRecord: number])[] = [
   ['node_kill', 3, 2],
@@ -59,7 +60,7 @@ const EARLIER: readonly (readonly [fault: string, reported: number, onRecord: nu
 ];
 const TRIED_EACH = 3;
 
-/** The faults that both tried, and all of them together. */
+/** Renders a comparison of the faults that both projects tested, with a total row. */
 export function besideEarlier({ trials }: Pick<Exported, 'trials'>): string {
   const { faults } = scoresOf(trials, []);
   const ownOf = (fault: string): Share =>

@@ -12,19 +12,22 @@ import { costOfAll, groupOf } from './process-cost.js';
 import { startWorkerFleet, type WorkerFleet } from './worker-fleet.js';
 
 /*
- * Clusters of others under the care of one Medic: what watching costs while all is well, and what happens when each of them loses a
- * store at the same moment. The clusters are stand-ins that answer from counts.
+ * Measures one Medic monitoring many external clusters: the cost while they are healthy, and the behaviour when all of
+ * them lose a store at once. The clusters are simulators that generate responses from counts.
  *
- *     node dist/bench/clusters.js                                             # 50, 100, 200 and 500 of 3 stores, one size after the other
- *     node dist/bench/clusters.js --clusters 500 --workers 2 --add            # two workers share them; added to what the file has
+ *     node dist/bench/clusters.js  # 50, 100, 200 and 500 clusters of 3 stores, in turn
+ *     node dist/bench/clusters.js --clusters 500 --workers 2 --add  # two workers; adds to the results file
  *     node dist/bench/clusters.js --clusters 1 --stores 300 --regions 200000 --out bench/results/large-cluster.json
  *
- * With `--out FILE` and `--note TEXT`. Exit 1 when a bound is missed.
+ * Also accepts `--out FILE` and `--note TEXT`. Exits with 1 if a limit is exceeded.
  */
 
 const PROFILE = 'real';
 const SAMPLE_MS = 5_000;
-/** What is promised up to so many clusters: how soon each ticket is there, and what PD is asked for one of them. */
+/**
+ * Limits on the time to open each ticket and on the PD load per cluster. They are promised for up to `upToClusters`
+ * clusters.
+ */
 const BOUNDS = {
   ticketsWithinMs: 60_000,
   upToClusters: 200,
@@ -32,15 +35,15 @@ const BOUNDS = {
   requestsPerSecond: 2,
   largestAnswerKb: 1_000,
 };
-/** Of one core, for the care of a single cluster, however large. */
+/** Maximum worker CPU, as a percentage of one core, for monitoring a single cluster of any size. */
 const WORKER_PERCENT = 5;
 const WATCHED_WITHIN_MS = 120_000;
-/** The first samples learn which ports are open; afterwards all is as it stays. */
+/** Warm-up time before steady state. The first samples discover which ports are open. */
 const SETTLE_MS = 25_000;
 const CALM_MS = 30_000;
-/** After the loss: long enough for the tickets to look around, and for a false one to show. */
+/** Measurement time after the store loss. Long enough for tickets to investigate and for any false ticket to appear. */
 const STORM_MS = 75_000;
-/** Tickets that are too late by then are waited for, to tell how late. */
+/** Extra wait for tickets that missed the deadline, to measure how late they are. */
 const STRAGGLERS = { withinMs: 180_000, everyMs: 5_000 };
 
 interface Numbers {
@@ -94,7 +97,7 @@ const isSameSize = (one: Numbers, other: Numbers): boolean =>
 
 const boundsOf = ({ clusters }: Numbers) => ({ ...BOUNDS, ...(clusters === 1 && { workerPercent: WORKER_PERCENT }) });
 
-/** One size, from an empty Medic to the tickets of all. */
+/** Measures one fleet size, from a fresh Medic until every cluster has a ticket. */
 async function measureSize(size: Numbers) {
   const clusters = await Promise.all(
     Array.from({ length: size.clusters }, (_, id) => startCountedCluster({ id, ...size })),
@@ -151,7 +154,7 @@ interface Span {
   readonly forMs: number;
 }
 
-/** What a span of time cost, and whether the samples came when they were due. Memory: at its end. */
+/** Measures resource usage over an interval and the share of due samples that were taken. Memory is read at the end. */
 async function measure({ fleet, clusters, forMs }: Span) {
   const pids = Object.entries(fleet.processes).map(([name, leader]) => [name, groupOf(leader)] as const);
   const costs = () => pids.map(([name, group]) => ({ name, ...costOfAll(group) }));
@@ -173,7 +176,7 @@ async function measure({ fleet, clusters, forMs }: Span) {
   };
 }
 
-/** Of the cluster that was asked most. */
+/** Returns the highest request rate and the largest response across the clusters. */
 function busiest(clusters: readonly CountedCluster[], tookMs: number) {
   const all: readonly Traffic[] = clusters.map((cluster) => cluster.traffic());
   const most = Math.max(...all.map(({ requests }) => requests));
@@ -183,7 +186,10 @@ function busiest(clusters: readonly CountedCluster[], tookMs: number) {
   };
 }
 
-/** How many clusters have been looked at, and how long after the workers were up that was so; all of them, if it can be had. */
+/**
+ * Waits until all clusters have been polled or the timeout expires. Returns the number polled and the time since the
+ * workers came up.
+ */
 async function watchedOf(fleet: WorkerFleet, size: Numbers) {
   for (const began = performance.now(); ; await pause(500)) {
     const clusters = new Set((await countsOf(fleet)).map(({ subject }) => subject)).size;
@@ -195,14 +201,14 @@ async function watchedOf(fleet: WorkerFleet, size: Numbers) {
 const samplesOf = async (fleet: WorkerFleet): Promise<number> =>
   (await countsOf(fleet)).reduce((sum, { samples }) => sum + samples, 0);
 
-/** Of all workers. */
+/** Returns the sample counts per subject from all workers. */
 async function countsOf({ metricsUrls }: WorkerFleet) {
   const texts = await Promise.all(metricsUrls.map(async (url) => (await fetch(url)).text()));
   const counts = texts.join('\n').matchAll(/^medic_observations_total\{[^}]*subject="([^"]+)"[^}]*\} (\S+)/gm);
   return [...counts].map(([, subject, samples]) => ({ subject, samples: Number(samples) }));
 }
 
-/** One ticket for each cluster is right, and nothing else. */
+/** Counts and times the opened tickets. Exactly one ticket per cluster is expected. */
 async function ticketsOf({ client }: WorkerFleet, lostAt: number) {
   const afterMs: number[] = [];
   const subjects = new Set<string>();

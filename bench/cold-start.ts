@@ -7,11 +7,11 @@ import { packageRoot } from '../src/util/package-root.js';
 import { measuredCommit } from './commit.js';
 
 /*
- * What a stranger waits for: a fresh clone with empty caches, `npm start`, until the first repair is proven.
+ * Measures a new user's wait, from `npm start` in a fresh clone with empty caches until the first repair is verified.
  *
  *     node dist/bench/cold-start.js [--out FILE] [--note TEXT]
  *
- * Exit 1 when it took longer than the bound or did not end well.
+ * Exits with 1 if start-up exceeds the time limit or the run fails.
  */
 
 const BOUNDS = { readyMs: 300_000 };
@@ -36,7 +36,10 @@ async function main(): Promise<void> {
   process.exitCode = holds ? 0 : 1;
 }
 
-/** ms since `npm start`: set up, everything up, all done; `null` when it did not come so far. */
+/**
+ * Returns the milliseconds from `npm start` until setup completes, all services are up and the run ends. A milestone
+ * that was not reached is `null`.
+ */
 async function coldStart() {
   const work = mkdtempSync(join(tmpdir(), 'medic-cold-'));
   try {

@@ -3,22 +3,25 @@ import { type AddressInfo, createServer, type Server } from 'node:net';
 import { gzipSync } from 'node:zlib';
 
 /**
- * A stand-in for a PD and its stores on loopback: it answers as PD v8.5 does, from counts alone, so that hundreds of clusters or
- * hundreds of stores cost this machine next to nothing.
+ * Simulates a PD and its stores on loopback. It generates PD v8.5 responses from counts alone, so hundreds of clusters
+ * or stores use almost no resources.
  */
 export interface CountedCluster {
-  /** Origin of its PD. */
+  /** Origin URL of the simulated PD. */
   readonly endpoint: string;
-  /** Its last store ends: both ports refuse, heartbeats stop, leaders go to the others. */
+  /**
+   * Kills the last store. Both of its ports refuse connections, its heartbeats stop and its leaders move to the other
+   * stores.
+   */
   loseStore(): void;
-  /** What its PD was asked since the last call. */
+  /** Returns the PD traffic since the previous call. */
   traffic(): Traffic;
   close(): void;
 }
 
 export interface Traffic {
   readonly requests: number;
-  /** The longest answer, as it went over the wire. */
+  /** Size of the largest response on the wire. */
   readonly largestBytes: number;
 }
 
@@ -36,14 +39,14 @@ interface Store {
 }
 
 const COPIES = 3;
-/** Beyond 2^53, as real ones are. */
+/** Larger than 2^53, like real member IDs. */
 const MEMBER_ID = '11494573939828987730';
 const HEARTBEAT_MS = 10_000;
 const DISCONNECTED_MS = 20_000;
 const STARTED = Math.floor(Date.now() / 1_000) - 864_000;
 const SCHEDULERS = ['balance-leader-scheduler', 'balance-region-scheduler', 'balance-hot-region-scheduler'];
 const API = '/pd/api/v1';
-/** Kinds of values that PD's leader has of each store; they make up most of what its metrics weigh. */
+/** Number of status metrics that the PD leader exports per store. They account for most of the metrics payload. */
 const KINDS_OF_STORE_STATUS = 24;
 
 export async function startCountedCluster({ id, stores: count, regions }: ClusterSize): Promise<CountedCluster> {
@@ -99,7 +102,7 @@ export async function startCountedCluster({ id, stores: count, regions }: Cluste
   };
 }
 
-/** Of the first, second, ... of so many. */
+/** Splits `all` evenly into `among` parts and returns the size of part `which`, counted from 1. */
 const shareOf = (all: number, which: number, among: number): number =>
   Math.floor(all / among) + (which <= all % among ? 1 : 0);
 
@@ -127,7 +130,7 @@ interface StoreSeen {
   readonly peers: number;
 }
 
-/** Indented, as PD writes it. */
+/** Renders a store as indented JSON, as PD does. */
 function storeText({ store: { id, address, statusAddress }, silentMs, leaders, peers }: StoreSeen): string {
   const heartbeat = Date.now() - silentMs;
   const store = {

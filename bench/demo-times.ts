@@ -8,11 +8,11 @@ import { compiledFile } from '../src/util/package-root.js';
 import { measuredCommit } from './commit.js';
 
 /*
- * The demo again and again: how long until the fault is found, repaired and proven, and how long it all takes.
+ * Runs the demo repeatedly and measures the time to detection, repair and verification, and the total time.
  *
  *     node dist/bench/demo-times.js [--runs 5] [--fault node_kill] [--out FILE] [--note TEXT]
  *
- * Exit 1 when a run did not end resolved, proven and with the fault gone.
+ * Exits with 1 unless every run ends resolved and verified, with the fault gone.
  */
 
 interface Run extends DemoSummary {

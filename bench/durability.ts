@@ -7,12 +7,12 @@ import { type OneMedic, onMedic } from './durability/one-medic.js';
 import { OUTAGES, type OutageResult, throughOutage } from './durability/outages.js';
 
 /*
- * A whole Medic through outages that last longer than each of its waits, each in the middle of a ticket: Temporal stands still, the
- * worker does, and everything with the lab does, as on a laptop that sleeps (two fifths of the minutes).
+ * Runs a complete Medic through mid-ticket outages that outlast all of its timeouts. It freezes Temporal, then the
+ * worker, then everything including the lab, as on a sleeping laptop. The last outage lasts 40% of `--minutes`.
  *
  *     node dist/bench/durability.js [--minutes 5] [--only temporal,worker,sleep] [--out FILE] [--note TEXT]
  *
- * Exit 1 when a ticket did not end resolved and proven, a repair ran other than once, or a trail has a gap.
+ * Exits with 1 if a ticket is not resolved and verified, a repair does not run exactly once, or a timeline has a gap.
  */
 
 async function main(): Promise<void> {

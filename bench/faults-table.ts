@@ -1,13 +1,16 @@
-/** What the page shows of one row of `bench/results/faults.json`. */
+/** Fields of a `bench/results/faults.json` row that appear in the documentation. */
 export interface FaultRow {
   readonly fault: string;
   readonly rightEnd: string;
   readonly right: string;
-  /** In their order. */
+  /** Runs in chronological order. */
   readonly runs: readonly { readonly right: boolean }[];
   readonly at: string;
   readonly commit: string;
-  /** Of the runs, in seconds since the fault was confirmed; `null`: not reached in most of them. */
+  /**
+   * Medians across the runs, with times in seconds since the fault was confirmed. `null` if most runs did not reach
+   * that stage.
+   */
   readonly median: Readonly<Record<'detected' | 'repaired' | 'proven' | 'acts', number | null>>;
 }
 
@@ -16,7 +19,7 @@ const HEAD = [
   '|---|---|---|---|---|---|---|---|---|',
 ];
 
-/** The committed table of `docs/evaluation.md`: seconds since the fault was confirmed, medians. */
+/** Renders the table committed in `docs/evaluation.md`. Times are medians, in seconds since the fault was confirmed. */
 export function faultsTable(rows: readonly FaultRow[]): string {
   return [...HEAD, ...rows.map(lineOf), ''].join('\n');
 }

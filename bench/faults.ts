@@ -12,14 +12,14 @@ import { measuredCommit } from './commit.js';
 import type { FaultRow } from './faults-table.js';
 
 /*
- * Every fault of TiKV through the whole of Medic, again and again: is each end the right one, and how long does it take?
+ * Runs every TiKV fault repeatedly through a complete Medic, checking the outcome and measuring the time.
  *
- *     node dist/bench/faults.js [--machines] [--profile fast|real] [--faults a,b,..] [--runs 3] [--add] [--out FILE]
- *         [--note TEXT]
+ *     node dist/bench/faults.js [--machines] [--profile fast|real] [--faults a,b,..] [--runs 3] [--add] [--out FILE] [--note TEXT]
  *
- * `--machines`: on Linux hosts of their own, which needs root. `--add`: to the runs that the file has of the same fault. Rows of other
- * faults stay in it, so that it can be run in pieces.
- * Of a run that did not end as it should the whole story is told. Exit 1 when there was one.
+ * `--machines` gives each node its own Linux host and requires root. `--add` appends to the file's existing runs of the
+ * same fault. Rows for other faults are preserved, so the benchmark can be run in parts.
+ *
+ * Prints the full timeline of any run with an unexpected outcome, and exits with 1 if there was one.
  */
 
 interface Row extends FaultRow {
@@ -31,12 +31,12 @@ type Run = Pick<DemoSummary, 'end' | 'right' | 'phase' | 'acts' | 'looks' | 'det
   readonly load1: number;
 };
 
-/** What is broken where, and the file of what became of it. */
+/** The lab to inject faults into and the file to write results to. */
 interface Place {
   readonly lab: string;
   readonly profile: ProfileName;
   readonly out: string;
-  /** Further options of `medic demo`. */
+  /** Extra options for `medic demo`. */
   readonly options: readonly string[];
 }
 
@@ -154,7 +154,7 @@ function write(file: string, { place: { lab, profile }, note, rows }: Results): 
 
 const seconds = (ms: number | null): number | null => (ms === null ? null : Math.round(ms / 100) / 10);
 
-/** What was not reached counts as longer than anything. */
+/** Returns the median, treating `null` (not reached) as infinitely long. */
 function middle(values: readonly (number | null)[]): number | null {
   const sorted = [...values].sort((a, b) => (a ?? Number.POSITIVE_INFINITY) - (b ?? Number.POSITIVE_INFINITY));
   return sorted[Math.floor((sorted.length - 1) / 2)] ?? null;

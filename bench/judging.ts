@@ -8,11 +8,12 @@ import { fleetTikv } from '../subjects/tikv/fleet.js';
 import { measuredCommit } from './commit.js';
 
 /*
- * How long policy takes to judge a command line: every case of its tests, the longest that is read, and one of 100 KiB.
+ * Measures how long policy takes to classify a command line. Covers every policy test case, the longest command that is
+ * parsed, and a 100 KiB command.
  *
  *     node dist/bench/judging.js [--out FILE]
  *
- * Exit 1 when the median, or the one of 100 KiB, took more than the bound.
+ * Exits with 1 if the median or the 100 KiB command exceeds its limit.
  */
 
 const BOUNDS = { medianMs: 1, of100KiBMs: 20 };
@@ -58,7 +59,7 @@ const commandsOf = (name: string): readonly string[] =>
 
 const filled = (text: string, length: number): string => text.repeat(Math.floor(length / text.length));
 
-/** The best of some rounds: the rest is what else ran on the machine. */
+/** Returns the fastest of several rounds, to exclude noise from other processes. */
 function msOf(command: string): number {
   const rounds = Array.from({ length: ROUNDS }, () => {
     const began = performance.now();

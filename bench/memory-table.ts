@@ -1,14 +1,14 @@
-/** What the page shows of one run in `bench/results/memory.json`. */
+/** Fields of a `bench/results/memory.json` run that appear in the documentation. */
 export interface MemoryRun {
   readonly end: string;
   readonly right: boolean;
-  /** Queries. */
+  /** Number of queries. */
   readonly looks: number;
-  /** Names of what was remembered. */
+  /** Names of the recalled entries. */
   readonly cited: readonly string[];
 }
 
-/** Of one fault: without a memory, with the right one, and with one of another cause. */
+/** Results for one fault with no memory, with the correct memory, and with a memory of a different cause. */
 export interface MemoryRow {
   readonly fault: string;
   readonly at: string;
@@ -23,7 +23,7 @@ const HEAD = [
   '|---|---|---|---|---|---|---|---|',
 ];
 
-/** The committed table of `docs/memory.md`: queries of a ticket. */
+/** Renders the table of queries per ticket that is committed in `docs/memory.md`. */
 export const memoryTable = (rows: readonly MemoryRow[]): string => [...HEAD, ...rows.map(lineOf), ''].join('\n');
 
 function lineOf({ fault, at, commit, first, again, other }: MemoryRow): string {
@@ -41,7 +41,10 @@ function lineOf({ fault, at, commit, first, again, other }: MemoryRow): string {
   return `| ${cells.join(' | ')} |`;
 }
 
-/** A memory costs no queries, right or wrong; the right one is cited, and every end is the one that it has to be. */
+/**
+ * Checks that neither a correct nor a wrong memory costs extra queries, that the correct one is cited, and that every
+ * run has the expected outcome.
+ */
 export const isNoWorse = ({ first, again, other }: MemoryRow): boolean =>
   again.looks <= first.looks &&
   again.cited.length > 0 &&

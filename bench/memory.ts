@@ -12,25 +12,28 @@ import { measuredCommit } from './commit.js';
 import { isNoWorse, type MemoryRow } from './memory-table.js';
 
 /*
- * What a memory is worth: each fault three times, each time in a new lab. `first`: nothing is known. `again`: the post-mortem that the
- * first one left is there. `other`: the same post-mortem, with a cause that the first one ruled out, as if the same symptom had then
- * had that cause.
+ * Measures the benefit of incident memory by running each fault three times, each in a new lab.
+ *
+ * - `first` has no memory.
+ * - `again` has the post-mortem from the first run.
+ * - `other` has the same post-mortem with its cause replaced by one that the first run ruled out.
  *
  *     node dist/bench/memory.js [--faults a,b,..] [--profile fast] [--out FILE] [--note TEXT]
  *
- * Rows of other faults stay in the file, so that it can be run in pieces. Exit 1 when a memory made anything worse.
+ * Rows for other faults are preserved, so the benchmark can be run in parts. Exits with 1 if a memory made any result
+ * worse.
  */
 
-/** Those that a lab without machines can have, and that Medic repairs. */
+/** Faults that work in a lab without machines and that Medic can repair. */
 const FAULTS_OF_ANY_LAB = [
   ...['node_kill', 'process_pause', 'pd_leader_kill', 'two_pds_down', 'scheduler_paused', 'store_offline_by_mistake'],
   ...['store_limit_strangled', 'leader_concentration', 'leader_concentration_grant', 'leader_concentration_weight'],
 ];
-/** A busy machine may fail a lab before there is a ticket: that says nothing of a memory. */
+/** Maximum attempts per run. On a busy machine a lab can fail before a ticket opens, which is unrelated to memory. */
 const TRIES = 4;
 
 type Run = Pick<DemoSummary, 'end' | 'right' | 'looks' | 'turns' | 'acts' | 'profile' | 'repairMs'> & {
-  /** Names of what was remembered, the first one first. */
+  /** Names of the recalled entries, in the order they were returned. */
   readonly cited: readonly string[];
   readonly cause: string | null;
   readonly load1: number;
@@ -61,7 +64,7 @@ async function main(): Promise<void> {
   process.exitCode = rowsIn(values.out).every(isNoWorse) ? 0 : 1;
 }
 
-/** Without a `profile` the machine decides how fast the lab can be. */
+/** The fault to run. If `profile` is omitted, it is chosen to suit the machine's speed. */
 interface Wanted {
   readonly fault: string;
   readonly profile: string | undefined;
@@ -77,7 +80,7 @@ async function measure(wanted: Wanted): Promise<Row> {
   return { fault, at, commit: measuredCommit(), first, again, other: { ...other, remembered: ruledOut } };
 }
 
-/** What a post-mortem names as the cause, and what it ruled out first. */
+/** Extracts a post-mortem's cause and the first cause that it ruled out. */
 function causesIn(postMortem: string): { readonly cause: string; readonly ruledOut: string } {
   const cause = /^cause: (\S+)$/m.exec(postMortem)?.[1];
   const ruledOut = /## Ruled out\n\n- (\S+) \(refuted\)/.exec(postMortem)?.[1];
@@ -87,11 +90,15 @@ function causesIn(postMortem: string): { readonly cause: string; readonly ruledO
 
 interface Tried {
   readonly run: Run;
-  /** The post-mortem of its ticket. */
+  /** The post-mortem that the run's ticket produced. */
   readonly left: string;
 }
 
-/** @param known - the one post-mortem that is there; `null`: none is */
+/**
+ * Runs a fault, retrying if the lab fails before a ticket opens.
+ *
+ * @param known - The only post-mortem available to the run, or `null` for none.
+ */
 async function tryRun(wanted: Wanted, known: string | null): Promise<Tried> {
   for (let tried = 1; ; tried += 1) {
     const tries = await oneRun(wanted, known);
@@ -101,7 +108,7 @@ async function tryRun(wanted: Wanted, known: string | null): Promise<Tried> {
   }
 }
 
-/** In a lab of its own. Words: it failed before there was a ticket. */
+/** Runs a fault in a new lab. Returns an error message if it fails before a ticket opens. */
 async function oneRun({ fault, profile }: Wanted, known: string | null): Promise<Tried | string> {
   const home = mkdtempSync(join(tmpdir(), 'medic-memory-'));
   const [folder, summary] = [join(home, 'knowledge', 'post-mortems'), join(home, 'summary.json')];

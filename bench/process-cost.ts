@@ -1,17 +1,17 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
-/** Linux counts CPU time for user space in hundredths of a second, on every architecture. */
+/** Linux reports CPU time to user space in hundredths of a second on every architecture. */
 const MS_PER_TICK = 10;
 
-/** What a process has cost so far. */
+/** Resource usage of a process so far. */
 export interface ProcessCost {
-  /** User and system time of all its threads. */
+  /** User and system CPU time of all threads. */
   readonly cpuMs: number;
-  /** Resident set, shared pages counted in full. */
+  /** Resident set size, with shared pages counted in full. */
   readonly rssBytes: number;
 }
 
-/** Reads the cost of a process from `/proc`. Throws when it does not run. */
+/** Reads a process's resource usage from `/proc`. Throws if the process is not running. */
 export function costOf(pid: number): ProcessCost {
   const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
   const fields = stat
@@ -23,7 +23,7 @@ export function costOf(pid: number): ProcessCost {
   return { cpuMs: ((fields[11] ?? 0) + (fields[12] ?? 0)) * MS_PER_TICK, rssBytes: rssKiB * 1024 };
 }
 
-/** The processes that a leader of a process group has started, itself included. */
+/** Returns the PIDs in a process group, including its leader. */
 export function groupOf(leader: number): number[] {
   const pids = readdirSync('/proc').filter((name) => /^\d+$/.test(name));
   return pids.filter((pid) => groupOfProcess(pid) === leader).map(Number);
@@ -38,7 +38,7 @@ function groupOfProcess(pid: string): number | null {
   }
 }
 
-/** The cost of several processes together. */
+/** Returns the combined resource usage of several processes. */
 export function costOfAll(pids: readonly number[]): ProcessCost {
   const costs = pids.map(costOf);
   return {

@@ -17,17 +17,17 @@ import { measuredCommit } from './commit.js';
 import { startCountedCluster } from './counted-cluster.js';
 
 /*
- * How long `medic tickets` and `medic status` take, each as a process of its own, with many tickets in the archive and many open:
- * files that no agent takes, so that people have them.
+ * Measures how long `medic tickets` and `medic status` take as separate processes, with many archived and open tickets.
+ * The open tickets are for files that no agent accepts, so they are escalated.
  *
  *     node dist/bench/reading.js --archived 10000 --open 500 [--history FILE] [--out FILE] [--note TEXT]
  *
- * Exit 1 when one of them takes more than a second at the median, by the clock or of a processor.
+ * Exits with 1 if either command's median wall-clock or CPU time exceeds one second.
  */
 
 const BOUND_MS = 1_000;
 const TIMES = 9;
-/** Watched beside them; they stay well. */
+/** Number of healthy clusters monitored during the benchmark. */
 const CLUSTERS = 50;
 const LIMITS = { turns: 30, looks: 60, acts: 4, tokens: 0, usd: 0, wallMs: 3_600_000 };
 const SOON_MS = 300_000;
@@ -74,7 +74,7 @@ async function main(): Promise<void> {
   }
 }
 
-/** Closed tickets of one subject, each with the history of a real one. */
+/** Fills the archive with closed tickets for one subject, each with a real ticket's history. */
 async function fill(home: string, { archived, history }: { archived: number; history: string }): Promise<void> {
   const at = '2026-01-02T03:04:05.000Z';
   const filing = { id: ticketId('old', 1), subject: 'old', at, violations: [], recurrenceOf: null, flapping: false };
@@ -108,7 +108,7 @@ async function openOne({ client, home }: RunningFleet, number: number): Promise<
   );
 }
 
-/** Waits until people have all of them, or as long as that may take; returns how many they have. */
+/** Waits until all tickets are escalated or the timeout expires. Returns the number escalated. */
 async function untilHandedOver({ client }: RunningFleet, open: number): Promise<number> {
   const query = 'WorkflowType = "ticket" AND ExecutionStatus = "Running" AND MedicPhase = "escalated"';
   for (const end = Date.now() + SOON_MS; ; await pause(5_000)) {
@@ -117,7 +117,7 @@ async function untilHandedOver({ client }: RunningFleet, open: number): Promise<
   }
 }
 
-/** Of processes of their own, as people start them. */
+/** Returns the median times of a command, run as a separate process as a user would run it. */
 async function times(home: string, verb: string) {
   const took: Took[] = [];
   for (let time = 0; time < TIMES; time += 1) took.push(await timeOf(home, verb));

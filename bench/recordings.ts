@@ -10,18 +10,18 @@ import { type Moment, readFromOutside, SCENARIOS, type Scenario } from './record
 import { startPlayer } from './recordings/player.js';
 
 /*
- * Recordings of a real cluster under faults, played second by second over HTTP to a Medic that was given the addresses of PD and
- * nothing else: does it file what somebody on call has to hear, and nothing more? Its eyes, invariants and desk are those of
- * `observe`; only their clock is the recording's.
+ * Replays recordings of a real cluster under faults over HTTP, second by second, to a Medic that knows only the PD
+ * addresses. Checks that it opens exactly the tickets that an on-call engineer needs. The observer, health checks and
+ * dispatcher are those of `observe`, running on the recording's clock.
  *
  *     node dist/bench/recordings.js [--folder DIR] [--out FILE] [SCENARIO...]
  *
- * Exit 1 when a recording got other tickets than `recordings/expected.ts` says.
+ * Exits with 1 if a recording's tickets differ from `recordings/expected.ts`.
  */
 
 const { sampleMs } = PROFILES.real.watch;
 
-/** What Medic saw, at the pace of its samples. */
+/** Replays a recording and returns the cluster states that Medic observed at its sample interval. */
 async function watch(moments: readonly Moment[]): Promise<readonly Moment[]> {
   const [all] = [...moments].sort((a, b) => b.picture.vitals.stores.length - a.picture.vitals.stores.length);
   if (!all) return [];

@@ -17,25 +17,28 @@ import { keepBusy } from './soak/busy.js';
 import { watchShown } from './soak/shown.js';
 
 /*
- * A healthy lab under load, watched by a whole Medic: does anything file a ticket that should not? An invariant may file
- * only after half an hour without a false violation. What is only shown is watched beside it, by eyes of its own and with
- * the same grace, so that one run tells which of them may file from now on (`promotable`). And a proposal is ruled on
- * again and again: in a lab that is merely busy it must rest on one and the same basis, or people are asked for nothing.
+ * Runs a complete Medic against a healthy lab under load and checks for false tickets.
+ *
+ * A health check may open tickets only after 30 minutes without a false violation. A separate observer evaluates the
+ * evidence-only checks with the same grace period and reports those that qualify as `promotable`.
+ *
+ * One proposal is also evaluated repeatedly. Load alone must not change its approval facts, or approvers would be asked
+ * again needlessly.
  *
  *     node dist/bench/soak.js [--minutes 30] [--ops 50] [--load N] [--profile fast|real] [--out FILE] [--note TEXT]
  *
- * With `--load` the machine is kept as busy as that load means, from the moment on at which the lab is quiet.
- * Exit 1 when a ticket was filed, a violation of what files was ever active, or there were two bases.
+ * `--load` holds the machine at that load average once the lab is healthy. Exits with 1 if a ticket opens, a
+ * ticket-opening check has an active violation, or the approval facts change.
  */
 
 const REGIONS = 24;
 const POLL_MS = 500;
 const QUIET_WITHIN_MS = { fast: 60_000, real: 300_000 };
 
-/** What the patrol and its desk showed. */
+/** Statistics collected from the monitor and the dispatcher. */
 interface Seen {
   polls: number;
-  /** Polls in which something was broken, but still within its grace. */
+  /** Number of polls in which a check was failing but still within its grace period. */
   suspectPolls: number;
   readonly activeViolations: Set<string>;
   maxObservationAgeSeconds: number;
@@ -150,7 +153,7 @@ async function look(running: Running, seen: Seen): Promise<void> {
 const deskOf = (running: Running): Promise<DeskState> =>
   running.client.workflow.getHandle(deskId('tikv')).query<DeskState>(QUERIES.desk);
 
-/** A desk that has judged every filing invariant, and nothing is broken. */
+/** Waits until the dispatcher reports that every ticket-opening health check has been evaluated and passes. */
 async function quiet(running: Running, withinMs: number): Promise<void> {
   const filing = TIKV.invariants.filter((i) => i.use === 'files').length;
   const until = Date.now() + withinMs;
@@ -163,7 +166,7 @@ async function quiet(running: Running, withinMs: number): Promise<void> {
 }
 
 async function metric({ metricsUrl }: Running, name: string): Promise<number> {
-  // On a busy machine the worker closes a connection in the moment in which it is used again.
+  // Retry once. On a busy machine the worker can close a connection just as it is reused.
   const text = await (await fetch(metricsUrl).catch(() => fetch(metricsUrl))).text();
   return Number(new RegExp(`^${name}\\{[^}]*\\} (\\S+)`, 'm').exec(text)?.[1] ?? Number.NaN);
 }

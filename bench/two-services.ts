@@ -15,12 +15,13 @@ import { measuredCommit } from './commit.js';
 import { startCountedCluster } from './counted-cluster.js';
 
 /*
- * One Medic that cares for a TiKV and a Redis at the same time: what watching the Redis costs while all is well, and whether each gets its
- * ticket when both lose a node. The Redis is real, with a replica and Sentinels, and counts for a busy rate limiter; the TiKV answers from counts.
+ * Runs one Medic against TiKV and Redis at once. Measures the cost of monitoring a healthy Redis, and checks that each
+ * service gets a ticket when both lose a node. Redis is real, has a replica and Sentinels, and backs a busy rate
+ * limiter. TiKV is simulated from counts.
  *
  *     node dist/bench/two-services.js [--out FILE] [--note TEXT]
  *
- * Exit 1 when a bound is missed.
+ * Exits with 1 if a limit is exceeded.
  */
 
 const BOUNDS = { redisPercentOfOneCore: 1, ticketsWithinMs: 120_000 };
@@ -63,7 +64,10 @@ async function main(): Promise<void> {
 const addressesOf = (lab: LimiterLab): readonly string[] =>
   ['redis', 'sentinel'].flatMap((role) => ofRole(lab.topology().nodes, role as 'redis').map(({ address }) => address));
 
-/** Processor time of the looks alone, in a process that does nothing else; the first ones find out who is there. */
+/**
+ * Measures the CPU used by polling alone, in an otherwise idle process. Excludes the first polls, which discover the
+ * nodes.
+ */
 async function costOfRedis(lab: LimiterLab): Promise<number> {
   const nobody = () => ({ known: false, reason: 'not asked', observedAt: '', source: '' }) as never;
   const eyes = createRedisEyes({
@@ -89,7 +93,7 @@ interface Both {
   readonly tikv: Awaited<ReturnType<typeof startCountedCluster>>;
 }
 
-/** How long after both lost a node each had its ticket, by the name of the subject. */
+/** Kills a node in each service and returns the time until its ticket opened, keyed by subject name. */
 async function ticketsOfBoth(home: string, { lab, tikv }: Both): Promise<Readonly<Record<string, number>>> {
   const running = await bringUpFleet({
     ...{ home, profile: 'real', reasoner: { kind: 'rules' }, temporal: null, ports: {}, report: () => undefined },

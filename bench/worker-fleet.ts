@@ -11,24 +11,27 @@ import { shareStore } from '../app/instance/shared-home.js';
 import { NAMESPACE, startTemporal } from '../app/instance/start-temporal.js';
 
 export interface WorkerFleetOptions {
-  /** Where everything of it lies. */
+  /** Directory for all of the fleet's files. */
   readonly folder: string;
-  /** Beyond one they share a store, as on machines of their own. */
+  /** Number of workers. Multiple workers share a store, as they would on separate machines. */
   readonly workers: number;
   readonly subjects: readonly FleetSubject[];
   readonly report: (event: ChildEvent) => void;
 }
 
-/** Temporal, and workers with a home each. */
+/** A Temporal server and workers that each have their own home directory. */
 export interface WorkerFleet {
   readonly client: Client;
   readonly metricsUrls: readonly string[];
-  /** Leaders of the process groups, by name: `temporal`, `worker-1`. */
+  /** Process group leaders keyed by name, such as `temporal` or `worker-1`. */
   readonly processes: Readonly<Record<string, number>>;
   stop(): Promise<void>;
 }
 
-/** The workers start together, as the first one would watch everything for a while. */
+/**
+ * Starts Temporal and the workers. The workers start concurrently, because otherwise the first would monitor every
+ * subject for a while.
+ */
 export async function startWorkerFleet({
   folder,
   workers,

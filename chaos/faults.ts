@@ -4,13 +4,13 @@ import type { LabSubjectType } from './lab-type.js';
 import { LAB_TYPES } from './labs.js';
 import type { Fault, Injection } from './protocol.js';
 
-/** A fault, and the kind of service whose labs it breaks. */
+/** A fault and the service type whose labs it applies to. */
 export interface FoundFault {
   readonly fault: Fault;
   readonly type: LabSubjectType;
 }
 
-/** Every fault there is; one that several kinds of services have stands there once. */
+/** Returns all faults. A fault shared by several service types appears once. */
 export const allFaults = async (): Promise<readonly Fault[]> => [
   ...new Set((await faultsOfEach()).map(({ fault }) => fault)),
 ];
@@ -21,8 +21,10 @@ async function faultsOfEach(): Promise<readonly FoundFault[]> {
 }
 
 /**
- * @param subject - the kind of service that is meant where several have it
- * @throws MedicError `MEDIC_CHAOS_UNKNOWN_FAULT` with the name that was meant, or else all that exist
+ * Finds a fault by name.
+ *
+ * @param subject - The service type to prefer if several have this fault.
+ * @throws MedicError `MEDIC_CHAOS_UNKNOWN_FAULT`, suggesting the closest name or listing all faults.
  */
 export async function findFault(name: string, subject?: string): Promise<FoundFault> {
   const each = await faultsOfEach();
@@ -35,5 +37,5 @@ export async function findFault(name: string, subject?: string): Promise<FoundFa
   throw new MedicError('MEDIC_CHAOS_UNKNOWN_FAULT', `there is no fault ${name}${advice}`);
 }
 
-/** The fault that made an injection. */
+/** Returns the fault that an injection was made from. */
 export const faultOf = async ({ fault }: Injection): Promise<Fault> => (await findFault(fault)).fault;

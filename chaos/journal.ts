@@ -3,27 +3,34 @@ import { dirname, join } from 'node:path';
 import { MedicError } from '../src/domain/errors.js';
 import type { Healing, Injection } from './protocol.js';
 
-/** An injection and what became of it. */
+/** An injection and its current state. */
 export interface JournalEntry {
   readonly injection: Injection;
-  /** `begun`: recorded before the harm, so after a crash the harm may or may not be there. */
+  /** `begun` is recorded before the fault is applied, so after a crash the fault may or may not be present. */
   readonly state: 'begun' | 'injected' | 'healed';
   readonly healing?: Healing;
 }
 
-/** Every injection of an instance, one file each. */
+/** Records every injection of an instance, one file per injection. */
 export interface ChaosJournal {
   begun(injection: Injection): void;
   injected(injection: Injection): void;
   healed(injection: Injection, healing: Healing): void;
-  /** @throws MedicError `MEDIC_CHAOS_UNKNOWN_INJECTION` when there is no such id */
+  /**
+   * Returns an entry by ID.
+   *
+   * @throws MedicError `MEDIC_CHAOS_UNKNOWN_INJECTION` if the ID does not exist.
+   */
   get(id: string): JournalEntry;
-  /** Newest first. */
+  /** Lists all entries, newest first. */
   list(): JournalEntry[];
 }
 
 /**
- * @param dir - outside the lab's folder: the operator under test must not be able to read there what was done to it
+ * Opens the chaos journal.
+ *
+ * @param dir - Must be outside the lab's directory, so that the operator under test cannot read which faults were
+ *   injected.
  */
 export function openChaosJournal(dir: string): ChaosJournal {
   const write = (entry: JournalEntry) => writeEntry(fileOf(dir, entry.injection.id), entry);
@@ -46,7 +53,7 @@ function readEntry(file: string): JournalEntry {
   return JSON.parse(readFileSync(file, 'utf8')) as JournalEntry;
 }
 
-/** In place at once: a crash leaves the entry before or this one. */
+/** Writes an entry atomically, so that a crash leaves either the old entry or the new one. */
 function writeEntry(file: string, entry: JournalEntry): void {
   mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
   writeFileSync(`${file}.new`, `${JSON.stringify(entry, undefined, 2)}\n`, { mode: 0o600 });
@@ -57,7 +64,7 @@ function fileOf(dir: string, id: string): string {
   return join(dir, nameOf(id));
 }
 
-/** An id becomes a file name and may have been typed. */
+/** Converts an ID, which may be user input, to a safe file name. */
 function nameOf(id: string): string {
   return `${id.replaceAll(/[^\w-]/g, '_')}.json`;
 }

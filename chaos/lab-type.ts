@@ -12,77 +12,100 @@ export interface LabSubjectType extends KnownType {
   openLab(dir: string, deps: Pick<OpenDeps, 'profile' | 'now' | 'isAsked'>): Promise<OpenSubject>;
 }
 
-/** Services of one kind that Medic makes itself, on this machine, to practise on; and what can be broken in them. */
+/** A kind of service that Medic can run locally as a practice lab, and the faults that can be injected into it. */
 export interface LabType {
-  /** The program that runs a lab until it is ended or the pipe to its parent closes. `script`: below the root, as source. */
+  /**
+   * Returns the program that runs a lab until it is stopped or the pipe to its parent closes. `script` is a source path
+   * relative to the project root.
+   */
   program(options: LabOptions): { readonly script: `${string}.ts`; readonly args: readonly string[] };
-  /** Makes a lab. `leash` `pipe` (default): it ends with this process; `none`: it stays until `end`. */
+  /**
+   * Creates a lab. With `leash: 'pipe'` (the default), the lab exits with this process. With `'none'`, it runs until
+   * `end` is called.
+   */
   launch(options: LabOptions & { readonly leash?: 'pipe' | 'none' }): LaunchedLab;
-  /** The lab in a folder; it need not run. Throws `MEDIC_LAB_NOT_RUNNING` when none of this kind was ever made there. */
+  /**
+   * Returns the lab in a folder, whether or not it is running.
+   *
+   * @throws `MEDIC_LAB_NOT_RUNNING` if no lab of this type was ever created there.
+   */
   connect(dir: string): Lab;
-  /** Ends the lab of a folder, whoever started it; its data stays. */
+  /** Stops the lab in a folder, whichever process started it. Its data is kept. */
   end(dir: string): Promise<'ended' | 'not-running'>;
   describe(dir: string): LabWords;
-  /** Fetches programs that its nodes need and that are not here; a lab does so itself, but cannot say so. Absent: they need none. */
+  /**
+   * Downloads any missing programs that the nodes need. A lab also does this itself, but cannot report progress.
+   * Omitted if no programs are needed.
+   */
   fetch?(tell: (what: string) => void): Promise<void>;
-  /** The first is that of a demo where nothing else is said. */
+  /** The available faults. The first is the default for a demo. */
   readonly faults: readonly Fault[];
   readonly symptoms: Symptoms;
-  /** By where the lab is. */
+  /** Decoy faults for each kind of lab environment. */
   readonly decoys: Readonly<Record<'local' | 'machines', Decoys>>;
-  /** Names that a fault can be aimed at in a new lab of this shape. */
+  /** Lists the valid targets of a fault in a new lab of this shape. */
   targetsOf(fault: Fault, shape: LabShape): readonly string[];
-  /** What the service is, apart from what moves by itself: equal before a fault and after its healing, nothing else was changed. */
+  /**
+   * Captures the service's state, excluding anything that changes by itself. Equal snapshots before a fault and after
+   * its removal show that nothing else was changed.
+   */
   snapshot(dir: string): Promise<string>;
-  /** Lets its applications use it; they end with this process. */
+  /** Starts client applications against the lab. They exit with this process. */
   clients(dir: string, demand: Demand): Promise<LabClients>;
-  /** Gives a healthy one the settings of a service of a user. Absent: it has none. */
+  /** Applies the settings of a user's service to a healthy lab. Omitted if the lab has no such settings. */
   adopt?(dir: string, settings: Likeness['settings']): Promise<void>;
-  /** Nothing is being moved: what still is would be taken for the work of the next fault. */
+  /** Checks that no data is being moved. Movement still in progress would be blamed on the next fault. */
   isAtRest(dir: string): Promise<boolean>;
-  /** The same services, each node on a machine of its own. Absent: there is no such lab. */
+  /** Returns the lab type that runs the same service with each node on its own machine. Omitted if there is none. */
   machines?(): Promise<MachinesType>;
 }
 
-/** Labs of machines, which Medic cares for as for hosts of a user: by ssh, and by what its medic.yaml says. */
+/**
+ * Labs with a machine per node. Medic manages them like a user's hosts, over SSH and as configured in the lab's
+ * medic.yaml.
+ */
 export interface MachinesType {
   /**
-   * Starts a new cluster; it need not be healthy when this returns.
+   * Starts a new cluster, which may not be healthy yet when this returns.
    *
-   * @throws MedicError `MEDIC_USAGE` for a program that cannot run, `MEDIC_LAB_NO_MACHINES`, `MEDIC_LAB_RUNNING`, `MEDIC_LAB_FAILED`
+   * @throws MedicError `MEDIC_USAGE` if a program cannot run, or `MEDIC_LAB_NO_MACHINES`, `MEDIC_LAB_RUNNING` or
+   *   `MEDIC_LAB_FAILED`.
    */
   launch(options: MachinesOptions): Promise<LaunchedMachines>;
-  /** Throws `MEDIC_USAGE` where no lab could run with these. */
+  /** Throws `MEDIC_USAGE` if a lab cannot run with these programs. */
   checkPrograms(programs: MachinesOptions['programs']): void;
-  /** Ends the machines of a folder, whoever started them. */
+  /** Stops the machines of a folder, whichever process started them. */
   end(dir: string, how?: { readonly atOnce: boolean }): Promise<'ended' | 'not-running'>;
-  /** What is known about the service, with the invariants that each sample of such a cluster tells. */
+  /** Returns the subject definition, with the health checks that every sample of such a cluster can evaluate. */
   knowledge(): Subject<unknown>;
 }
 
 export interface MachinesOptions {
   readonly dir: string;
   readonly stores: number;
-  /** Of its clients; absent: as usual. */
+  /** Request rate of the lab's clients. If omitted, the default rate is used. */
   readonly requestsPerSecond?: number;
-  /** What else of it is not to be as usual. */
+  /** Other sizes that should differ from the defaults. */
   readonly shape?: LabShape;
   readonly profile: ProfileName;
-  /** Files of real programs to run instead of the stand-ins, by their name: `pd-server`. */
+  /** Paths of real binaries to run instead of the simulators, keyed by program name, such as `pd-server`. */
   readonly programs: Readonly<Record<string, string | undefined>>;
-  /** Of the real programs, where none is named. Absent: the newest that are here. */
+  /**
+   * Versions of the real programs for which no path is given. If omitted, the newest locally available versions are
+   * used.
+   */
   readonly versions?: Likeness['versions'];
-  /** `pipe`: the machines end with this process. `none`: they stay until `end`. */
+  /** With `pipe`, the machines stop when this process exits. With `none`, they run until `end` is called. */
   readonly leash: 'pipe' | 'none';
-  /** Hears of what takes long. */
+  /** Receives progress messages for slow steps. */
   readonly tell: (what: string) => void;
 }
 
 export interface LaunchedMachines {
   readonly lab: Lab;
-  /** That of the programs: real ones keep real times. */
+  /** The timing profile of the programs. Real programs always use real timings. */
   readonly profile: ProfileName;
-  /** `PD real, TiKV stand-in` */
+  /** Describes which of PD and TiKV are real and which are simulated. */
   readonly programs: string;
   /** The medic.yaml that describes the cluster. */
   readonly configFile: string;
@@ -91,12 +114,12 @@ export interface LaunchedMachines {
 }
 
 export interface LabWords {
-  /** `3 PD`, `4 stores` */
+  /** The lab's components, such as `3 PD` and `4 stores`. */
   readonly parts: readonly string[];
   /** How real it is: `stand-in`, or the name of a real program. */
   readonly kind: string;
-  /** Where clients begin: `PD http://127.0.0.1:1234`. */
+  /** The client entry point, such as `PD http://127.0.0.1:1234`. */
   readonly entrance: string;
-  /** The host on which all its nodes run, as shell calls name it. */
+  /** Name that shell calls use for the host that runs all the nodes. */
   readonly host: string;
 }

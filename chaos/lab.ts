@@ -1,14 +1,16 @@
 import type { ProfileName } from '../src/domain/profile.js';
 import type { LabShape } from '../src/subject/onboarding.js';
 
-/** One lab. What asks its daemon throws `MEDIC_LAB_NOT_RUNNING` when that does not answer. */
+/**
+ * A handle to one lab. Methods that contact its daemon throw `MEDIC_LAB_NOT_RUNNING` if the daemon is not responding.
+ */
 export interface Lab {
   readonly dir: string;
-  /** Who answers there: `dir` is the folder whose lab it runs. */
+  /** Identifies the daemon that responds. `dir` is the folder of the lab that it runs. */
   identity(): Promise<{ readonly labId: string; readonly dir: string }>;
-  /** All its nodes. */
+  /** Lists all nodes. */
   ps(): Promise<readonly LabNode[]>;
-  /** `spread`: also until the load is even, as in a new lab. */
+  /** Waits until the lab is healthy. With `spread`, also waits until the load is balanced as in a new lab. */
   waitHealthy(options: { readonly deadlineMs: number; readonly leaders: 'spread' | 'anywhere' }): Promise<LabHealth>;
 }
 
@@ -19,13 +21,13 @@ export type LabHealth =
 export interface LabNode {
   readonly name: string;
   readonly role: string;
-  /** `paused`: its process is frozen. */
+  /** `paused` means that the process is frozen. */
   readonly state: 'running' | 'paused' | 'exited';
   readonly pid: number | null;
   readonly exitCode: number | null;
-  /** Of an end: it was asked for. */
+  /** Whether the process exited because it was asked to stop. */
   readonly stoppedByRequest: boolean;
-  /** How many times a process was started for it. */
+  /** Number of times the node's process has been started. */
   readonly starts: number;
   readonly address: string;
 }
@@ -36,38 +38,42 @@ export interface LabOptions {
   readonly shape?: LabShape;
 }
 
-/** How much the applications of a service want of it. `growing`: tenfold within a minute. `hot-key`: mostly of one and the same. */
+/**
+ * The client load pattern. `growing` increases tenfold within a minute. `hot-key` sends most requests to a single key.
+ */
 export type Demand = 'steady' | 'growing' | 'hot-key';
 
-/** How applications fared for a while. */
+/** Client request statistics for a period. */
 export interface Served {
   readonly asked: number;
   readonly failed: number;
-  /** Of those that were served; `null`: there was none. */
+  /** The p99 latency of successful requests, or `null` if there were none. */
   readonly p99Ms: number | null;
-  /** Answers that nobody may ever get, in words. */
+  /** Descriptions of incorrect responses that a client must never get. */
   readonly wrong?: readonly string[];
 }
 
-/** Applications that use a lab's service all the time while it is tried. */
+/** Client applications that use a lab's service continuously during a trial. */
 export interface LabClients {
-  /** How they fared since this was last asked. */
+  /** Returns the statistics since the previous call. */
   served(): Promise<Served>;
-  /** They are done: what was promised to them and is not so, in words; the same when it is asked again. */
+  /**
+   * Stops the clients and describes every guarantee to them that was violated. Repeated calls return the same result.
+   */
   end(): Promise<readonly string[]>;
 }
 
-/** A lab on its way. */
+/** A lab that is starting up. */
 export interface LaunchedLab {
-  /** It answers and its nodes are started, not yet healthy. */
+  /** Resolves once the lab responds and its nodes have started. They may not be healthy yet. */
   readonly ready: Promise<Lab>;
   stop(): Promise<void>;
 }
 
-/** Names of faults that are good against an operator that knows the usual ones by heart. */
+/** Names of faults that catch out an operator that has memorised the usual ones. */
 export interface Decoys {
-  /** Those of one list show themselves alike, and something else has to be done about each. */
+  /** Groups of faults that have similar symptoms but need different responses. */
   readonly alike: readonly (readonly string[])[];
-  /** Over by itself, or nothing that anybody has to mend. */
+  /** Faults that clear on their own or need no repair. */
   readonly passing: readonly string[];
 }

@@ -24,7 +24,11 @@ export function labTypeNamed(name: string): LabSubjectType {
   return found;
 }
 
-/** The type whose lab a folder holds. Throws `MEDIC_LAB_NOT_RUNNING` when none was ever made there. */
+/**
+ * Returns the type of the lab in a folder.
+ *
+ * @throws `MEDIC_LAB_NOT_RUNNING` if no lab was ever created there.
+ */
 export async function typeOfLab(dir: string): Promise<LabSubjectType> {
   let failure: unknown;
   for (const type of LAB_TYPES)
@@ -37,5 +41,5 @@ export async function typeOfLab(dir: string): Promise<LabSubjectType> {
   throw failure;
 }
 
-/** The lab in a folder, whatever its type. Throws as {@link typeOfLab}. */
+/** Returns the lab in a folder, whatever its type. Throws like {@link typeOfLab}. */
 export const labAt = async (dir: string): Promise<Lab> => (await (await typeOfLab(dir)).lab()).connect(dir);

@@ -1,10 +1,10 @@
-/** How long something is looked at, and the pause between two looks. */
+/** Timeout and interval for polling. */
 export interface Patience {
   readonly withinMs: number;
   readonly everyMs: number;
 }
 
-/** Looks until `is` holds or the time is over, once at least; the last look. */
+/** Polls at least once, until `is` returns true or the timeout expires. Returns the last result. */
 export async function lastLook<T>(
   look: () => Promise<T>,
   is: (seen: T) => boolean,

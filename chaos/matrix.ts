@@ -6,34 +6,37 @@ import { openOwnLab } from './own-lab.js';
 import type { Fault, Injection } from './protocol.js';
 import { healInjection, injectFault } from './run.js';
 
-/** One fault tried on a healthy lab that nobody operates. */
+/** Result of testing one fault on a healthy lab with no operator. */
 export interface MatrixRow {
   readonly fault: string;
   readonly target: string;
-  /** The injector saw the effect. */
+  /** True if the injector observed the effect. */
   readonly confirmed: boolean;
-  /** Its own truth said so too, and the cluster was not as before; of `none`, that neither was so. */
+  /**
+   * True if the fault reported itself present and the cluster's snapshot changed. For `none`, true if there was no such
+   * effect.
+   */
   readonly effect: boolean;
-  /** After healing its truth said that the fault is gone. */
+  /** True if the fault reported itself gone after healing. */
   readonly gone: boolean;
-  /** The cluster was healthy again and its snapshot the one from before. */
+  /** True if the cluster recovered and its snapshot matched the original. */
   readonly identical: boolean;
   readonly seconds: number;
-  /** Why it cannot be injected into this lab; then nothing was tried. `null`: it can. */
+  /** Reason why the fault was skipped as unsupported in this lab, or `null` if it was tested. */
   readonly skipped: string | null;
-  /** Why a step failed; empty when all held. */
+  /** Error message of a failed step. Empty if no step failed. */
   readonly note: string;
 }
 
 const HEALTHY_WITHIN_MS = 60_000;
 
-/** A running lab, and the kind that it is of. */
+/** A running lab and its type. */
 export interface OfKind {
   readonly kind: LabType;
   readonly lab: Lab;
 }
 
-/** Injects and heals every fault that the lab supports, one after the other: can the injectors be believed? */
+/** Tests the injectors by injecting and healing each fault that the lab supports, one at a time. */
 export async function runMatrix(
   on: OfKind,
   { journal, tell }: { readonly journal: ChaosJournal; readonly tell: (row: MatrixRow) => void },
@@ -49,7 +52,7 @@ export async function runMatrix(
 
 const CLAIMS = ['confirmed', 'effect', 'gone', 'identical'] as const;
 
-/** What does not hold of a fault that was tried; of one that was skipped, nothing. */
+/** Returns the checks that a tested fault failed. Empty for a skipped fault. */
 export const missingOf = (row: MatrixRow): readonly string[] =>
   row.skipped === null ? CLAIMS.filter((claim) => !row[claim]) : [];
 
@@ -84,7 +87,7 @@ async function tryFault(fault: Fault, on: OfKind, journal: ChaosJournal): Promis
   return { ...found, seconds: Math.round((performance.now() - began) / 100) / 10 };
 }
 
-/** A row as it comes to be. */
+/** A mutable row under construction. */
 type Found = { -readonly [K in keyof Omit<MatrixRow, 'seconds'>]: MatrixRow[K] };
 
 const NOTHING_SEEN = { confirmed: false, effect: false, gone: false, identical: false } as const;
@@ -94,7 +97,10 @@ const GONE_WITHIN_MS = 30_000;
 const AS_BEFORE_WITHIN_MS = 30_000;
 const LOOK_EVERY_MS = 100;
 
-/** A harm shows soon: a port is deaf a moment before its process is reaped. No harm is looked for once. */
+/**
+ * Checks that a fault has its expected effect. Polls briefly, because a port stops responding just before its process
+ * is reaped. The no-fault control is checked once.
+ */
 async function isAsItShouldBe(
   on: OfKind,
   { fault, injection, before }: { readonly fault: Fault; readonly injection: Injection; readonly before: string },
@@ -103,17 +109,20 @@ async function isAsItShouldBe(
   return fault.targets === 'nothing' ? !(await isHarmed()) : comesTrue(isHarmed, SEEN_WITHIN_MS);
 }
 
-/** A node that was started takes a moment to answer. */
+/** Waits for the fault to be gone. A restarted node takes a moment to respond. */
 const isGone = (fault: Fault, injection: Injection): Promise<boolean> =>
   comesTrue(async () => (await fault.truth(injection)) === 'gone', GONE_WITHIN_MS);
 
-/** What is still being moved because of the fault before would be taken for this one's. */
+/** Waits for rebalancing from the previous fault to finish, so that it is not attributed to this one. */
 async function atRest({ kind, lab }: OfKind): Promise<void> {
   if (await comesTrue(() => kind.isAtRest(lab.dir), AS_BEFORE_WITHIN_MS)) return;
   throw new Error(`the lab is still not at rest after ${AS_BEFORE_WITHIN_MS} ms`);
 }
 
-/** A PD that has just started shows no schedulers for a while, and one that moves replicas shows learners. */
+/**
+ * Waits for the snapshot to match the original. PD lists no schedulers for a while after it starts, and shows learners
+ * while it moves replicas.
+ */
 const isAsBefore = (on: OfKind, before: string): Promise<boolean> =>
   comesTrue(async () => (await presentOf(on)) === before, AS_BEFORE_WITHIN_MS);
 
@@ -122,7 +131,7 @@ const presentOf = ({ kind, lab }: OfKind): Promise<string> => kind.snapshot(lab.
 const comesTrue = (holds: () => Promise<boolean>, withinMs: number): Promise<boolean> =>
   lastLook(holds, (isTrue) => isTrue, { withinMs, everyMs: LOOK_EVERY_MS });
 
-/** One row that failed must not spoil the next. */
+/** Heals any remaining injections, so that a failed row does not affect the next. */
 async function healWhatIsLeft(journal: ChaosJournal): Promise<void> {
   const left = journal.list().filter(({ state }) => state !== 'healed');
   for (const { injection } of left) await healInjection({ injection, journal }).catch(() => undefined);

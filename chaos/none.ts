@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Fault } from './protocol.js';
 
-/** The baseline: whatever is found then was made up. */
+/** The no-fault control. Anything detected during it is a false positive. */
 export const none: Fault<Record<string, never>> = {
   name: 'none',
   describe: 'Nothing is done: no ticket may be filed.',

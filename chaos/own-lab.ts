@@ -3,11 +3,14 @@ import type { Lab } from './lab.js';
 import type { ChaosLab } from './protocol.js';
 
 /**
- * The only way to a lab for chaos: the folder carries Medic's marker, and the daemon behind its port accepts its token
- * and says that it runs the lab of exactly this folder.
+ * Opens a lab after verifying that Medic created it. This is the only way for chaos code to access a lab.
  *
- * @param connect - of the kind of lab that it has to be
- * @throws MedicError `MEDIC_CHAOS_NOT_OURS` for anything else, `MEDIC_LAB_NOT_RUNNING` when its daemon does not answer
+ * The directory must have Medic's marker. The daemon on its port must accept its token and report that it runs this
+ * exact directory.
+ *
+ * @param connect - Connector for the expected lab type.
+ * @throws MedicError `MEDIC_LAB_NOT_RUNNING` if the daemon is not responding, or `MEDIC_CHAOS_NOT_OURS` if verification
+ *   fails.
  */
 export async function openOwnLab<L extends Lab>(dir: string, connect: (dir: string) => L): Promise<ChaosLab<L>> {
   const lab = markedLab(dir, connect);

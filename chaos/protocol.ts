@@ -1,24 +1,24 @@
 import type { LabShape } from '../src/subject/onboarding.js';
 import type { Lab } from './lab.js';
 
-/** Is the fault still there, from the injector's side? `unknown` when the injector cannot look. */
+/** The injector's view of whether a fault is still present. `unknown` if it cannot check. */
 export type Truth = 'present' | 'gone' | 'unknown';
 
-/** A lab that passed `openOwnLab`: Medic made it, and its labd answered with its token. */
+/** A lab verified by `openOwnLab`: Medic created it, and its labd accepted the token. */
 export interface ChaosLab<L extends Lab = Lab> {
   readonly labId: string;
   readonly lab: L;
 }
 
-/**
- * What to hit. `seeded` gives the same node for the same seed and the same running nodes.
- */
+/** Selects a fault's target. `seeded` picks the same node given the same seed and running nodes. */
 export type TargetWish =
   | { readonly pick: 'named'; readonly name: string }
   | { readonly pick: 'most-leaders' }
   | { readonly pick: 'seeded'; readonly seed: number };
 
-/** One fault in one lab, as JSON: everything that is needed to ask about it and to heal it later, in another process. */
+/**
+ * JSON record of one fault in one lab. It has everything that another process needs to check and heal the fault later.
+ */
 export interface Injection<Detail = unknown> {
   readonly id: string;
   readonly fault: string;
@@ -29,29 +29,29 @@ export interface Injection<Detail = unknown> {
   readonly detail: Detail;
 }
 
-/** Whether a fault can be injected into a lab, and why not. */
+/** Indicates whether a fault can be injected into a lab, with the reason if not. */
 export type Support = { readonly supported: true } | { readonly supported: false; readonly reason: string };
 
-/** Whether the effect is really there, and what was seen. */
+/** Indicates whether a fault's effect is present, with a description of what was observed. */
 export interface Confirmation {
   readonly confirmed: boolean;
   readonly seen: string;
 }
 
-/** `nothing-to-do`: somebody else had repaired it already. */
+/** Result of healing a fault. `nothing-to-do` means that it had already been repaired. */
 export interface Healing {
   readonly outcome: 'healed' | 'nothing-to-do';
   readonly seen: string;
 }
 
 /**
- * How a ticket about a fault has to end, with the operator that Medic is in the lab. `cause`: what it has to name, `process-dead` at
- * what was hit, or `pd-quorum-lost/pd` elsewhere.
+ * Expected outcome of a fault's ticket when Medic operates the lab. `cause` is the cause that the ticket must name. A
+ * bare class such as `process-dead` refers to the fault's target, and `pd-quorum-lost/pd` names a different target.
  */
 export type RightEnd =
   /**
-   * Resolved and proven, and the fault is gone. `afterApprovalOf`: an action that no policy lets run by itself. `secondCause`: of the
-   * second node that was hit; `cause` is that of the first then.
+   * The ticket is resolved and verified, and the fault is gone. `afterApprovalOf` names an action that no policy
+   * pre-approves. If two nodes were hit, `cause` applies to the first and `secondCause` to the second.
    */
   | {
       readonly kind: 'repaired';
@@ -59,41 +59,46 @@ export type RightEnd =
       readonly afterApprovalOf?: string;
       readonly secondCause?: string;
     }
-  /** Handed to a person, with the cause in the brief. */
+  /** The ticket is escalated, with the cause in the handoff summary. */
   | { readonly kind: 'escalated'; readonly cause: string }
-  /** Over by itself: no act, and no ticket is right, too. */
+  /** The fault clears by itself and Medic takes no action. Opening no ticket is also acceptable. */
   | { readonly kind: 'self-cleared' }
   | { readonly kind: 'no-ticket' };
 
-/** By class of cause, the invariants that it breaks: `there`, at what was hit, or `anywhere`. Any other ticket is about something else. */
+/**
+ * Health checks that each cause class breaks, either on the fault's target (`there`) or on any target (`anywhere`).
+ * Tickets for other checks are unrelated to the fault.
+ */
 export type Symptoms = Readonly<
   Record<string, { readonly there?: readonly string[]; readonly anywhere?: readonly string[] }>
 >;
 
-/** One chaos type, in labs that are reached as `L`. */
+/** A fault type for labs accessed through the interface `L`. */
 export interface Fault<Detail = unknown, L extends Lab = Lab> {
-  /** As people type it: `node_kill`. */
+  /** Name used on the command line, such as `node_kill`. */
   readonly name: string;
   /** One sentence for `chaos list`. */
   readonly describe: string;
-  /** What can be named as target, in a word of its lab like `store`; `nothing`: it takes none. */
+  /** Kind of target that the fault accepts, such as `store`. `nothing` if it takes no target. */
   readonly targets: string;
   readonly rightEnd: RightEnd;
-  /** What a lab that is made for it is to be like; any lab will do otherwise. */
+  /** Shape of a lab created for this fault. If omitted, any lab is suitable. */
   readonly wants?: LabShape;
   supports(lab: ChaosLab<L>): Promise<Support>;
   /**
-   * @param record - is given the injection before any harm is done, so that a crash right after leaves it healable
-   * @throws MedicError `MEDIC_CHAOS_TARGET` when the target does not exist or does not run
+   * Injects the fault.
+   *
+   * @param record - Called with the injection before the fault is applied, so that it can be healed after a crash.
+   * @throws MedicError `MEDIC_CHAOS_TARGET` if the target does not exist or is not running.
    */
   inject(options: {
     lab: ChaosLab<L>;
     target: TargetWish;
     record: (injection: Injection<Detail>) => void;
   }): Promise<Injection<Detail>>;
-  /** Waits a little for the effect. */
+  /** Waits briefly for the fault to take effect. */
   confirm(injection: Injection<Detail>): Promise<Confirmation>;
   truth(injection: Injection<Detail>): Promise<Truth>;
-  /** May be called again and again. */
+  /** Removes the fault. Idempotent. */
   heal(injection: Injection<Detail>): Promise<Healing>;
 }

@@ -5,7 +5,7 @@ import { typeOfLab } from './labs.js';
 import { openOwnLab } from './own-lab.js';
 import type { Confirmation, Healing, Injection, TargetWish } from './protocol.js';
 
-/** What to do to which lab, and where to write it down. */
+/** The fault to inject, the lab and target to inject it into, and the journal that records it. */
 export interface InjectRequest {
   readonly fault: string;
   readonly labDir: string;
@@ -14,9 +14,10 @@ export interface InjectRequest {
 }
 
 /**
- * Injects a fault and waits until its effect is seen. The journal knows of it before any harm is done.
+ * Injects a fault and waits for its effect. The journal records the injection before the fault is applied.
  *
- * @throws MedicError `MEDIC_CHAOS_NOT_CONFIRMED` (recorded, to be healed), and those of the fault and of `openOwnLab`
+ * @throws MedicError `MEDIC_CHAOS_NOT_CONFIRMED` if no effect is seen, in which case the recorded injection still needs
+ *   healing. Also throws errors from the fault and from `openOwnLab`.
  */
 export async function injectFault({
   fault: name,
@@ -35,7 +36,7 @@ export async function injectFault({
   throw new MedicError('MEDIC_CHAOS_NOT_CONFIRMED', `${injection.id}: ${confirmation.seen}`);
 }
 
-/** Some faults are there for several kinds of services. */
+/** Returns the lab's service type, which is needed because several types share some faults. */
 const subjectOf = (labDir: string): Promise<string | undefined> =>
   typeOfLab(labDir).then(
     ({ name }) => name,

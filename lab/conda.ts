@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import { decompress } from 'fzstd';
 import { packageRoot } from '../src/util/package-root.js';
 
-/** One package of conda-forge for Linux on x64, and what is taken out of it. */
+/** A conda-forge package for Linux x64 and the files to extract from it. */
 export interface CondaArchive {
   readonly name: string;
   readonly sha256: string;
@@ -17,7 +17,10 @@ export interface CondaArchive {
 const CHANNEL = 'https://conda.anaconda.org/conda-forge/linux-64';
 const DOWNLOAD_MS = 180_000;
 
-/** Fetches programs into `folder`, whole or not at all. Nothing is unpacked before its hash was compared. Throws with the reason. */
+/**
+ * Downloads packages and installs their files into `folder` atomically. Verifies each hash before unpacking, and throws
+ * on any failure.
+ */
 export async function downloadFromConda(archives: readonly CondaArchive[], folder: string): Promise<void> {
   mkdirSync(dirname(folder), { recursive: true, mode: 0o700 });
   const work = mkdtempSync(`${folder}-`);
@@ -29,7 +32,7 @@ export async function downloadFromConda(archives: readonly CondaArchive[], folde
   }
 }
 
-/** A package is a zip whose member `pkg-...` is a tar, compressed by zstd. */
+/** Downloads and extracts one package. A package is a zip file whose `pkg-...` member is a zstd-compressed tar. */
 async function unpack(archive: CondaArchive, work: string): Promise<void> {
   const { name, files } = archive;
   const [conda, parts, out] = [join(work, `${name}.conda`), join(work, name), join(work, 'out')];
@@ -59,12 +62,15 @@ const run = async (program: string, args: readonly string[]): Promise<void> => {
   await execute(program, args, { timeout: DOWNLOAD_MS });
 };
 
-/** Somebody else may have fetched the same meanwhile. */
+/** Renames the download into place, unless another process has already installed it. */
 function moveIntoPlace(from: string, folder: string): void {
   if (!existsSync(folder)) renameSync(from, folder);
 }
 
-/** Where programs of a kind are kept: the user's cache by the XDG rules; the checkout's own for a user without a home. */
+/**
+ * Returns the cache directory for a kind of binary. Uses the XDG user cache, or a directory in the checkout if the user
+ * has no home directory.
+ */
 export function cacheOf(kind: string, { XDG_CACHE_HOME = '', HOME = '' }: NodeJS.ProcessEnv): string {
   if (isAbsolute(XDG_CACHE_HOME)) return join(XDG_CACHE_HOME, 'medic', kind);
   return isAbsolute(HOME) ? join(HOME, '.cache', 'medic', kind) : join(packageRoot(), '.cache', kind);

@@ -2,5 +2,7 @@ import { connectLab, type Lab } from './labd/client.js';
 import { connectMachines } from './machines/client.js';
 import { readRecord } from './machines/record.js';
 
-/** The lab in a folder, of processes or of machines. Throws as `connectLab` does. */
+/**
+ * Connects to the lab in a directory, whether it runs processes or machines. Throws the same errors as `connectLab`.
+ */
 export const connectAnyLab = (dir: string): Lab => (readRecord(dir) ? connectMachines(dir) : connectLab(dir));

@@ -1,16 +1,19 @@
 import type { Socket } from 'node:net';
 
-/** HTTP/2 begins with a line that nothing else begins with, so three bytes tell gRPC from the rest. */
+/** Start of the HTTP/2 connection preface. It is unique, so three bytes distinguish gRPC from other protocols. */
 const HTTP2_START = Buffer.from('PRI');
 
 export interface Speakers {
-  /** Takes a connection of gRPC, unread. */
+  /** Handles a gRPC connection, with no bytes consumed. */
   readonly grpc: (socket: Socket) => void;
-  /** Takes any other one, unread. */
+  /** Handles any other connection, with no bytes consumed. */
   readonly other: (socket: Socket) => void;
 }
 
-/** For a port that speaks gRPC and something else: reads the first bytes, puts them back and hands the socket over, not flowing. */
+/**
+ * Routes a connection on a port that serves both gRPC and another protocol. Peeks at the first bytes and hands over the
+ * socket in paused mode.
+ */
 export function routeByFirstBytes(socket: Socket, { grpc, other }: Speakers): void {
   if (socket.destroyed) return;
   socket.once('readable', () => {

@@ -1,9 +1,9 @@
-/** A frame announces more than this many bytes only when the stream is not ours: the connection is then given up. */
+/** Maximum frame size. A larger length means that the stream uses another protocol, so the connection is dropped. */
 export const MAX_FRAME_BYTES = 64 * 1024 * 1024;
 
 const HEADER_BYTES = 4;
 
-/** One message on the wire: 4 bytes of big-endian length, then that many bytes of UTF-8 JSON. */
+/** Encodes a message as a 4-byte big-endian length followed by that many bytes of UTF-8 JSON. */
 export function encodeFrame(message: unknown): Buffer {
   const body = Buffer.from(JSON.stringify(message), 'utf8');
   const frame = Buffer.allocUnsafe(HEADER_BYTES + body.length);
@@ -13,11 +13,11 @@ export function encodeFrame(message: unknown): Buffer {
 }
 
 /**
- * Cuts a byte stream into messages, whatever the chunks were.
+ * Creates a decoder that splits a byte stream into messages, regardless of chunk boundaries.
  *
- * @returns a function that takes the next chunk and returns the messages that it completed, in order
- * @throws RangeError for a frame above {@link MAX_FRAME_BYTES}, SyntaxError for a body that is no JSON; the stream is
- *   of no use after either
+ * @returns A function that takes the next chunk and returns the messages that it completes, in order.
+ * @throws RangeError for a frame larger than {@link MAX_FRAME_BYTES}, or SyntaxError for a body that is not JSON. The
+ *   stream is unusable after either error.
  */
 export function createFrameDecoder(): (chunk: Buffer) => unknown[] {
   let waiting: Buffer[] = [];

@@ -1,14 +1,18 @@
 import type { ServiceDefinition } from '@grpc/grpc-js';
 import protobuf from 'protobufjs';
 
-/** 64-bit numbers come as text, since ids may exceed 2^53; absent fields come with their defaults, keys as buffers. */
+/**
+ * Decodes 64-bit numbers as strings, because IDs may exceed 2^53. Missing fields get their defaults, and keys are
+ * buffers.
+ */
 const CONVERSION: protobuf.IConversionOptions = { longs: String, enums: String, bytes: Buffer, defaults: true };
 
 /**
- * A gRPC service of a `.proto` file, for servers and clients. Messages are those that proto-loader makes with `keepCase`; it is not
- * used itself because it also describes every message for reflection, which costs each node a tenth of its start.
+ * Loads a gRPC service from a `.proto` file, for servers and clients. Messages match those of proto-loader with
+ * `keepCase`. proto-loader itself is avoided because it builds reflection descriptors, which take 10% of each node's
+ * start-up time.
  *
- * @param name - with its package: `pdpb.PD`
+ * @param name - The service name with its package, such as `pdpb.PD`.
  */
 export function grpcService(file: string, name: string): ServiceDefinition {
   const root = new protobuf.Root().loadSync(file, { keepCase: true });

@@ -3,8 +3,8 @@ import type { ServiceDefinition } from '@grpc/grpc-js';
 import { packageRoot } from '../src/util/package-root.js';
 import { grpcService } from './grpc-service.js';
 
-/** It is not compiled, so it lies beside the source only. */
+/** Path of the proto file. The build does not compile it, so it exists only in the source tree. */
 export const PDPB_FILE = join(packageRoot(), 'lab', 'pdpb.proto');
 
-/** PD's gRPC service, for server and clients of the lab. */
+/** Returns PD's gRPC service definition, for the lab's server and clients. */
 export const pdService = (): ServiceDefinition => grpcService(PDPB_FILE, 'pdpb.PD');

@@ -2,42 +2,47 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 import { routeByFirstBytes } from './first-bytes.js';
 import { createFrameDecoder, encodeFrame } from './frames.js';
 
-/** What became of a message: on its way (no promise that it arrives), or given up at once. */
+/** Result of sending a message. It is either queued, with no guarantee of delivery, or dropped immediately. */
 export type SendResult = 'queued' | 'dropped';
 
 /** One side of an open connection. */
 export interface Connection {
-  /** `address:port` of the other side, for log lines. */
+  /** Remote `address:port`, for logging. */
   readonly remote: string;
-  /** Queues a message; all messages of one turn of the event loop leave in one write. */
+  /** Queues a message. All messages queued in one event loop turn are sent in a single write. */
   send(message: unknown): SendResult;
-  /** Ends the connection; what is still queued may be lost. */
+  /** Closes the connection. Queued messages may be lost. */
   close(): void;
 }
 
-/** Callbacks get what JSON gave; checking its shape is the receiver's business. */
+/** Options for a listener. Callbacks receive parsed JSON and must validate its shape themselves. */
 export interface ListenOptions {
   readonly host: string;
-  /** 0 takes a free port, to be read from {@link LinkServer.port}. */
+  /** Use 0 to pick a free port, then read it from {@link LinkServer.port}. */
   readonly port: number;
-  /** A message came in; answer through `connection`. */
+  /** Called for each incoming message. Reply through `connection`. */
   readonly onFrame: (message: unknown, connection: Connection) => void;
   readonly onOpen?: (connection: Connection) => void;
   readonly onClose?: (connection: Connection) => void;
-  /** Takes connections of gRPC to the same port, unread. Absent: there are none. */
+  /**
+   * Receives gRPC connections to the same port, with their data still unread. If omitted, the port does not serve gRPC.
+   */
   readonly onGrpc?: (socket: Socket) => void;
-  /** Default {@link MAX_QUEUED_BYTES}. */
+  /** Defaults to {@link MAX_QUEUED_BYTES}. */
   readonly maxQueuedBytes?: number;
 }
 
 /** A listening socket. */
 export interface LinkServer {
   readonly port: number;
-  /** Stops listening and cuts every open connection. */
+  /** Stops listening and closes every open connection. */
   close(): Promise<void>;
 }
 
-/** Why a link is not up: `refused` means that nothing listens there, the strongest hint that the process is gone. */
+/**
+ * Reason why a link is down. `refused` means that nothing is listening, the strongest indication that the process is
+ * gone.
+ */
 export type DownReason = 'refused' | 'closed' | 'error';
 
 export interface LinkOptions {
@@ -45,37 +50,40 @@ export interface LinkOptions {
   readonly port: number;
   readonly onFrame: (message: unknown) => void;
   readonly onUp?: () => void;
-  /** The connection broke, or an attempt to connect failed. */
+  /** Called when the connection breaks or a connection attempt fails. */
   readonly onDown?: (reason: DownReason) => void;
-  /** An attempt to connect was refused; Raft is told that this peer is unreachable. */
+  /** Called when a connection attempt is refused, so that the peer can be reported to Raft as unreachable. */
   readonly reportUnreachable?: () => void;
-  /** Messages were given up, because the queue was full or the connection broke under them. */
+  /** Called when messages are dropped because the queue was full or the connection broke. */
   readonly onDropped?: (count: number) => void;
   /**
-   * Wait before the next attempt, by the number of failures since the link was last up (from 1). Absent: one attempt
-   * and no reconnect.
+   * Returns the delay before reconnecting, given the number of failures since the link was last up (starting at 1). If
+   * omitted, the link connects once and does not retry.
    */
   readonly retryMs?: (failures: number) => number;
-  /** Default {@link MAX_QUEUED_BYTES}. */
+  /** Defaults to {@link MAX_QUEUED_BYTES}. */
   readonly maxQueuedBytes?: number;
 }
 
-/** The connecting side, over any number of connections. */
+/** The client side of a link, which persists across reconnects. */
 export interface Link {
   readonly up: boolean;
-  /** Queues a message, also while the first attempt to connect runs; `dropped` while the link is down. */
+  /** Queues a message, even during the first connection attempt. Returns `dropped` while the link is down. */
   send(message: unknown): SendResult;
-  /** Cuts the connection and stops reconnecting; no callback follows. */
+  /** Closes the connection and stops reconnecting. No further callbacks are called. */
   close(): void;
 }
 
-/** A queue longer than this belongs to a peer that does not read (paused, cut off): further messages are dropped. */
+/**
+ * Maximum size of the send queue, beyond which messages are dropped. A longer queue means that the peer is not reading,
+ * because it is paused or partitioned.
+ */
 export const MAX_QUEUED_BYTES = 8 * 1024 * 1024;
 
 /**
- * Listens for framed JSON.
+ * Listens for framed JSON messages.
  *
- * @throws the error of `listen(2)`, most of all EADDRINUSE
+ * @throws The error from `listen(2)`, usually EADDRINUSE.
  */
 export async function listen(options: ListenOptions): Promise<LinkServer> {
   const open = new Set<Socket>();
@@ -84,7 +92,7 @@ export async function listen(options: ListenOptions): Promise<LinkServer> {
     socket.on('close', () => open.delete(socket));
     if (options.onGrpc === undefined) return accept(socket, options);
     socket.setNoDelay(true);
-    // Until it is handed over nobody else hears of its errors.
+    // The socket has no other error handler until it is handed over.
     socket.on('error', () => socket.destroy());
     routeByFirstBytes(socket, { grpc: options.onGrpc, other: (plain) => accept(plain, options) });
   });
@@ -95,7 +103,7 @@ export async function listen(options: ListenOptions): Promise<LinkServer> {
   return { port: boundPort(server), close: () => closeServer(server, open) };
 }
 
-/** Opens a link and keeps it open as {@link LinkOptions.retryMs} says. Loss is normal: callers must tolerate it. */
+/** Opens a link and reconnects according to {@link LinkOptions.retryMs}. Callers must tolerate lost messages. */
 export function connectLink(options: LinkOptions): Link {
   let failures = 0;
   let closed = false;
@@ -168,7 +176,7 @@ function accept(socket: Socket, options: ListenOptions): void {
 interface Outbox {
   readonly socket: Socket;
   send(message: unknown): SendResult;
-  /** Gives up what was not written yet and returns how many messages that were. */
+  /** Discards unwritten messages and returns their count. */
   abandon(): number;
 }
 
@@ -178,7 +186,7 @@ function createOutbox(socket: Socket, maxQueuedBytes: number): Outbox {
   let scheduled: NodeJS.Immediate | undefined;
   const flush = () => {
     scheduled = undefined;
-    // Without a connection messages stay here, so that the loss can be counted.
+    // Keep messages queued while there is no connection, so that losses can be counted.
     if (socket.connecting || socket.destroyed) return;
     if (queue.length > 0) socket.write(Buffer.concat(queue));
     queue = [];
@@ -214,7 +222,10 @@ function readFrames(socket: Socket, onFrame: (message: unknown) => void): void {
   });
 }
 
-/** Bytes that are no frames come from a stranger on our port: the connection is cut, the process lives on. */
+/**
+ * Decodes frames, and closes the connection on invalid data. Such data comes from an unrelated client and must not
+ * crash the process.
+ */
 function decodeOrCut(socket: Socket, decode: () => unknown[]): unknown[] {
   try {
     return decode();

@@ -1,7 +1,8 @@
 /**
- * Makes this checkout ready and goes on with a built module, in one process: a signal to `npm start` reaches whatever is at work.
+ * Sets up this checkout and then runs a built module in the same process, so that a signal to `npm start` reaches
+ * whichever is running.
  *
- *     after-setup.mjs MODULE ARGUMENT...
+ * Usage: after-setup.mjs MODULE ARGUMENT...
  */
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -9,7 +10,7 @@ import { setUp } from './setup/set-up.mjs';
 
 setUp([]).then((isReady) => {
   if (!isReady) return undefined;
-  // The module finds its arguments where it would if Node had been started with it.
+  // Shift the arguments so that the module sees them as if Node had been started with it.
   process.argv.splice(1, 1);
   return import(pathToFileURL(resolve(process.argv[1])).href);
 });

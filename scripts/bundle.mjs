@@ -1,4 +1,7 @@
-/** Bundles the compiled workflows into dist/workflow-bundle.js, so that a worker starts without a compiler. Run by setup after tsc. */
+/**
+ * Bundles the compiled workflows into dist/workflow-bundle.js, so that a worker can start without a compiler. Setup
+ * runs this after tsc.
+ */
 import { writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -12,7 +15,10 @@ const { code } = await bundleWorkflowCode({
 });
 writeFileSync(join(root, 'dist', 'workflow-bundle.js'), code);
 
-/** Stack traces need names and lines only; the sources would treble the bundle, and absolute paths make it another one on each machine. */
+/**
+ * Removes sources and absolute paths from the source map. Stack traces need only names and lines. Sources would triple
+ * the bundle size, and absolute paths would make it differ between machines.
+ */
 function withoutSources(config) {
   const devtoolModuleFilenameTemplate = ({ absoluteResourcePath: path }) =>
     path.startsWith(root) ? relative(root, path) : path;

@@ -1,4 +1,7 @@
-/** Format, lint, types, arrows between rooms, dead code: one line each with its duration, what failed in full below. Exit 1 if any failed. */
+/**
+ * Checks formatting, lint, types, import boundaries and dead code. Prints one line per check with its duration,
+ * followed by the full output of any failures. Exits with 1 if any check fails.
+ */
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { checkBoundaries } from './check/boundaries.mjs';

@@ -1,4 +1,4 @@
-/** Writes docs/errors.md from the built error registry: `npm run build && node scripts/docs-errors.mjs`. */
+/** Generates docs/errors.md from the built error registry. Run `npm run build && node scripts/docs-errors.mjs`. */
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -11,7 +11,7 @@ scripts may rely on them. Exit codes are in [cli.md](cli.md).
 This page is made from \`src/domain/errors.ts\` by \`scripts/docs-errors.mjs\`; change it there.
 `;
 
-/** The page as Markdown: one table for each area (`MEDIC_<AREA>_...`), in the order of the registry. */
+/** Renders the page as Markdown, with one table per area (`MEDIC_<AREA>_...`) in registry order. */
 export function errorsPage(errors) {
   const areas = new Map();
   for (const code of Object.keys(errors)) areas.set(areaOf(code), [...(areas.get(areaOf(code)) ?? []), code]);

@@ -1,6 +1,6 @@
 /**
- * Run by npm before it packs this package and when it installs it from git: the package holds what is built. `npm ci --omit=dev`
- * runs it too, without a compiler, and that is no failure of the packages.
+ * Builds the package when npm packs it or installs it from git, so that it contains the build output. `npm ci
+ * --omit=dev` also runs this script, but without a compiler, and must not fail because of that.
  */
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -11,7 +11,7 @@ import { createTeller } from './setup/teller.mjs';
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 
 if (existsSync(join(root, 'node_modules', 'typescript-7'))) {
-  // npm shows the output of a package that it prepares only when that fails, and `npm pack --json` has stdout for itself.
+  // Write to stderr, because `npm pack --json` needs stdout for itself. npm shows this output only if the script fails.
   const tell = createTeller({ out: process.stderr });
   await requireBuild({ root, env: process.env, tell }).catch((failure) => {
     tell.failure(failure.message);

@@ -1,6 +1,6 @@
 /**
- * Makes this checkout ready to run: packages, build, Temporal CLI. Does only what is missing; `--offline` never uses the network.
- * Plain Node without dependencies.
+ * Sets up this checkout by installing packages, building, and providing the Temporal CLI. Steps that are already done
+ * are skipped. With `--offline`, it never uses the network. It runs on plain Node with no dependencies.
  */
 import { setUp } from './setup/set-up.mjs';
 

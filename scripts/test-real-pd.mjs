@@ -1,6 +1,6 @@
 /**
- * The lab's stores against a real PD: `PD_SERVER=/path/to/pd-server npm run test:real-pd`. Without PD_SERVER nothing is run, and it
- * says so; that counts as nothing, least of all as passed. Arguments go to jest.
+ * Tests the lab's stores against a real PD: `PD_SERVER=/path/to/pd-server npm run test:real-pd`. Arguments are passed
+ * to jest. Without PD_SERVER, it reports that nothing was run, which must not be counted as a pass.
  */
 import { accessSync, constants } from 'node:fs';
 

@@ -1,6 +1,6 @@
 /**
- * Makes this checkout ready and runs the tests, in one process. The last line is `N passed, N failed, N skipped`, also if it does
- * not come to that. Arguments go to jest: `npm test -- tests/src/policy`.
+ * Sets up this checkout and runs the tests, in one process. The last line is always `N passed, N failed, N skipped`,
+ * even if no tests ran. Arguments are passed to jest, as in `npm test -- tests/src/policy`.
  */
 import { setUp } from './setup/set-up.mjs';
 import { countsLine, countTests } from './test/counts.mjs';

@@ -61,7 +61,7 @@ export interface TicketNotice {
   readonly ticket: TicketId;
   readonly kind: NoticeKind;
   readonly text: string;
-  /** Absent in histories of 0.1. */
+  /** Missing in histories from version 0.1. */
   readonly severity?: Severity;
   /** Names of targets that are told whatever they listen to, and nobody else. Absent: whoever listens to the kind. */
   readonly to?: readonly string[];
@@ -193,7 +193,7 @@ export interface Judgement {
   readonly steps: readonly StepRuling[];
   readonly basis: Basis;
   readonly basisHash: string;
-  /** The tightest group in words, for screens. */
+  /** Describes the group with the smallest quorum margin, for display. */
   readonly margin: string;
   /** Fingerprints that were broken in the facts it was ruled on. */
   readonly broken: readonly string[];

@@ -234,7 +234,7 @@ export interface TicketStatus {
     readonly approvals: readonly Approval[];
     /** What each step would run, flattened. */
     readonly steps?: readonly StepRuling[];
-    /** The tightest group in words. */
+    /** Description of the group with the smallest quorum margin. */
     readonly margin?: string;
     /** What changed since a person last saw it. */
     readonly changes?: readonly string[];

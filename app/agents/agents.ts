@@ -3,7 +3,7 @@ import { agentNames, loadAgent } from '../../src/config/agent.js';
 import type { Agent } from '../../src/domain/agents/agent.js';
 import { agentsFolder } from '../config/content.js';
 
-/** All agents of the package, by their names. */
+/** Loads all agents in the package, sorted by name. */
 export async function loadAgents(): Promise<readonly Agent[]> {
   const names = await agentNames(agentsFolder());
   return Promise.all(names.map((name) => loadAgent(join(agentsFolder(), `${name}.md`))));

@@ -13,11 +13,11 @@ import { TASK_QUEUE } from '../instance/start-worker.js';
 export interface ErrandDeps {
   readonly client: Client;
   readonly evidence: EvidenceStore;
-  /** Values masked wherever they turn up. */
+  /** Values to mask wherever they appear. */
   readonly secrets: readonly string[];
-  /** First number that the archive does not hold. */
+  /** Returns the next ticket number that is not in the archive. */
   readonly nextNumber: (subject: string) => Promise<number>;
-  /** How long people are waited for, read anew for each run. */
+  /** Returns the timeouts for waiting on people. They are read again for each run. */
   readonly waits: () => Promise<Omit<TicketTimes, 'proof' | 'stabilityMs'>>;
   readonly now: () => number;
 }
@@ -25,14 +25,14 @@ export interface ErrandDeps {
 export interface Asked {
   readonly agent: Pick<Agent, 'name' | 'limits'>;
   readonly material: readonly Material[];
-  /** What it was given, in one line. */
+  /** One-line description of the agent's input. */
   readonly title: string;
   /** See `Errand`. */
   readonly askedBy: string | null;
   readonly unrouted?: string;
 }
 
-/** Starts a run of an agent, as a ticket of its own: `ci-health/7`. */
+/** Starts an agent run as its own ticket, such as `ci-health/7`. */
 export async function startErrand(deps: ErrandDeps, asked: Asked): Promise<TicketId> {
   const [given, waits] = await Promise.all([keep(deps, asked), deps.waits()]);
   const { name } = asked.agent;
@@ -68,10 +68,10 @@ function inputOf({ agent, title, askedBy, unrouted }: Asked, { id, given, waits,
   };
 }
 
-/** Nothing is done, so nothing is proven. */
+/** An agent run takes no action, so there is nothing to verify. */
 const NO_PROOF = { samples: 0, windowMs: 0, sampleMs: 0, deadlineMs: 0 };
 
-/** `false`: there is a run of this number. */
+/** Starts the workflow. Returns `false` if a run with this number already exists. */
 async function isStarted(client: Client, input: TicketInput): Promise<boolean> {
   const { WorkflowExecutionAlreadyStartedError } = await import('@temporalio/client');
   try {

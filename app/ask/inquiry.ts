@@ -31,14 +31,14 @@ import type { WorkerSettings } from '../worker/settings.js';
 
 export interface InquiryOptions {
   readonly home: string;
-  /** `null`: there is no medic.yaml. */
+  /** `null` if there is no medic.yaml. */
   readonly configFile: string | null;
   readonly warn: (why: string) => void;
-  /** Who thinks about questions. Absent: the rules. */
+  /** The reasoner that answers questions. Defaults to the rules. */
   readonly thinking?: Thinking;
 }
 
-/** `budget`: what pays for a model. */
+/** A reasoner, and the budget that pays for its model calls. */
 export interface Thinking {
   readonly reasoner: WorkerSettings['reasoner'];
   readonly budget: BudgetPort;
@@ -54,20 +54,27 @@ function payNothing(): Promise<never> {
 }
 
 /**
- * Questions of a person to the subjects of an installation, beside the Medic that cares for them, or without one. They are asked as a
- * ticket would ask them: only what policy takes for a read, masked, each answer a piece of evidence. Nothing of it is kept.
+ * A session for a user's questions about an installation's subjects. It works with or without a running Medic. Queries
+ * follow the same rules as in a ticket: they must be read-only, are redacted, and each result becomes evidence. Nothing
+ * is persisted.
  */
 export interface Inquiry {
   readonly rooms: Rooms;
-  /** Bodies of what was answered. */
+  /** Stores the bodies of query results. */
   readonly evidence: EvidenceStore;
   look(subject: string, call: Call): Promise<Evidence>;
-  /** As soon as everything can be judged: clients that are new to a cluster have to see some heartbeats first. */
+  /**
+   * Returns the cluster state once every health check can be evaluated. A new client must first observe a few
+   * heartbeats.
+   */
   lookAtPicture(subject: string): Promise<PictureSeen>;
   think(digest: Digest): Promise<Thought>;
 }
 
-/** Opens the subjects for as long as `ask` takes. Throws `MEDIC_INSTANCE_NOT_RUNNING` when there are none, and as `openRooms`. */
+/**
+ * Keeps the subjects open for the duration of `ask`. Throws `MEDIC_INSTANCE_NOT_RUNNING` if there are none, and the
+ * same errors as `openRooms`.
+ */
 export async function withInquiry<T>(options: InquiryOptions, ask: (inquiry: Inquiry) => Promise<T>): Promise<T> {
   const { reasoner, budget } = options.thinking ?? BY_RULES;
   const settings = await settingsOf(options);
@@ -98,7 +105,10 @@ interface Parts extends Pick<Inquiry, 'rooms' | 'evidence'> {
   readonly secrets: readonly string[];
 }
 
-/** Pictures at the beginning, until everything can be judged or the last of them has to do. */
+/**
+ * Maximum number of initial observations while waiting for every health check to become known. The last one is used
+ * regardless.
+ */
 const MOST_PICTURES = 4;
 
 function createInquiry({ settings, ...deps }: Parts): Inquiry {
@@ -131,7 +141,9 @@ function createInquiry({ settings, ...deps }: Parts): Inquiry {
   };
 }
 
-/** What the Medic on this home cares for; where none runs, what medic.yaml names. */
+/**
+ * Returns the settings of the Medic running in this home directory. If none is running, derives them from medic.yaml.
+ */
 async function settingsOf({ home, configFile }: InquiryOptions): Promise<WorkerSettings> {
   const running = runningSettings(home);
   if (running) return running;
@@ -148,7 +160,9 @@ async function settingsOf({ home, configFile }: InquiryOptions): Promise<WorkerS
   throw new MedicError('MEDIC_INSTANCE_NOT_RUNNING', `no Medic runs on ${home}, and ${why}`);
 }
 
-/** What a subject keeps from one start to the next is its worker's to write; here a copy is read. */
+/**
+ * Copies the subjects' persistent state to a temporary directory, because only the worker may write to the original.
+ */
 async function ownStateDir({ stateDir }: WorkerSettings): Promise<string> {
   await removeAbandoned();
   const dir = await mkdtemp(join(tmpdir(), `${COPY}${process.pid}-`));
@@ -156,10 +170,10 @@ async function ownStateDir({ stateDir }: WorkerSettings): Promise<string> {
   return dir;
 }
 
-/** With the process that made it. */
+/** Prefix of the temporary directories. It is followed by the creator's PID. */
 const COPY = 'medic-inquiry-';
 
-/** Of inquiries that were killed. Another user's stay. */
+/** Removes temporary directories left by killed inquiries. Those of other users remain. */
 async function removeAbandoned(): Promise<void> {
   for (const name of await readdir(tmpdir())) {
     const pid = Number.parseInt(name.slice(COPY.length), 10);

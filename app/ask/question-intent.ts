@@ -1,7 +1,7 @@
 import { wordsOf } from './supposed.js';
 
 /**
- * What a question asks, as far as its keywords tell.
+ * The intent of a question, inferred from its keywords.
  *
  * - `disruption`: whether nodes can be taken out of service.
  * - `health`: whether something is wrong, and why.

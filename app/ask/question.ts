@@ -23,38 +23,38 @@ export interface Question {
   readonly by: string;
 }
 
-/** What can be said to a question, and all that it rests on. */
+/** The answer to a question, with all its supporting evidence. */
 export interface Answer {
-  /** The member that it is about; `null`: the whole service. */
+  /** The member that the question is about, or `null` for the whole service. */
   readonly target: Target | null;
   readonly state: readonly string[];
-  /** What of it is broken by Medic's own checks. */
+  /** Violations of Medic's health checks that are relevant to the question. */
   readonly broken: readonly Violation[];
-  /** What is broken on other members. */
+  /** Violations on other members. */
   readonly brokenElsewhere: readonly Violation[];
   /** Checks whose result is unknown. */
   readonly notChecked: readonly string[];
   readonly intent: Intent;
-  /** Set if the question is about taking nodes out of service. No reasoner has a say in it. */
+  /** Set if the question is about taking nodes out of service. The reasoner cannot influence this result. */
   readonly quorum: DisruptionCheck | null;
   readonly board: readonly Hypothesis[];
-  /** Queries with their answers, in their order. */
+  /** The queries and their results, in order. */
   readonly queries: readonly Evidence[];
-  /** Where the reasoning ended. Nothing of it is carried out. */
+  /** The reasoner's final step. It is never executed. */
   readonly end: NextStep;
   readonly reasoner: string;
   readonly usd: number;
 }
 
 const MOST_TURNS = 6;
-/** The rules keep some turns for the end of a ticket. */
+/** Extra turns reported to the reasoner, because the rules reserve some for finishing a ticket. */
 const KEPT_TURNS = 3;
 const LEFT = { looks: 48, acts: 0, tokens: 200_000, usd: 1, wallMs: 300_000 };
 const LONGEST_WAIT_MS = 10_000;
 
 /**
- * Investigates as a ticket would, by the same queries and the same reasoner, up to where one would act. What somebody says of a member is
- * taken for true, also where no check of Medic sees it.
+ * Investigates a question with the same queries and reasoner as a ticket, stopping where a ticket would act. A problem
+ * that the user reports for a member is assumed to be real, even if no health check detects it.
  */
 export async function answerQuestion(inquiry: Inquiry, question: Question): Promise<Answer> {
   const asked = await begin(inquiry, question);
@@ -67,18 +67,21 @@ export async function answerQuestion(inquiry: Inquiry, question: Question): Prom
   }
 }
 
-/** A ticket would see whether it stays so. */
+/**
+ * Checks whether nothing is violated and every hypothesis is refuted. A ticket would keep watching at this point, but a
+ * question ends.
+ */
 const isCleared = ({ broken, board }: Pick<Answer, 'broken' | 'board'>): boolean =>
   broken.length === 0 && board.length > 0 && board.every(({ status }) => status === 'refuted');
 
-/** A question while it is looked into. */
+/** The state of a question under investigation. */
 interface Asked
   extends Pick<Answer, 'target' | 'state' | 'broken' | 'brokenElsewhere' | 'notChecked' | 'intent' | 'quorum'> {
   readonly inquiry: Inquiry;
   readonly question: Question;
   readonly room: Room;
   readonly ticket: Digest['ticket'];
-  /** What is to be explained. */
+  /** The violations to explain. */
   readonly about: readonly Violation[];
   readonly pictures: Evidence[];
   readonly queries: Evidence[];
@@ -135,7 +138,7 @@ async function goOn(asked: Asked, step: NextStep): Promise<void> {
   const before = new Set(queries.flatMap(({ call }) => (call ? [callBytes(call)] : [])));
   const calls = step.kind === 'look' ? step.calls : [];
   if (step.kind === 'wait') await pause(Math.min(step.forMs, LONGEST_WAIT_MS));
-  // Only time can change what was answered.
+  // Repeating the same queries is only useful after some time has passed.
   else if (calls.every((call) => before.has(callBytes(call)))) await pause(room.watch.sampleMs);
   queries.push(...(await askAll(inquiry, question.subject, calls)));
   asked.picture = await inquiry.lookAtPicture(question.subject);

@@ -4,11 +4,11 @@ import type { Subject } from '../../src/subject/protocol.js';
 
 const WORD = /[\p{L}\p{N}][\p{L}\p{N}._:-]*/gu;
 
-/** As people type it in a sentence. */
+/** Splits a user's sentence into lower-case words, without trailing punctuation. */
 export const wordsOf = (text: string): readonly string[] =>
   (text.toLowerCase().match(WORD) ?? []).map((word) => word.replace(/[.:]+$/, ''));
 
-/** The member that a text names: `why is TiKV-2 slow?`; `null`: none. */
+/** Returns the member that a text names, as in `why is TiKV-2 slow?`, or `null` if it names none. */
 export function targetIn<P>(text: string, { quorum }: Pick<Subject<P>, 'quorum'>, picture: P): Target | null {
   const words = new Set(wordsOf(text));
   return quorum(picture).members.find(({ id }) => words.has(id.toLowerCase()))?.id ?? null;
@@ -20,7 +20,10 @@ export interface Supposing<P> {
   readonly picture: P;
 }
 
-/** What would have to be broken for somebody to ask that about a member. Empty: the subject does not say. */
+/**
+ * Builds the hypothetical violation that a question about a member implies. Returns an empty list if the subject
+ * suggests none.
+ */
 export function supposed<P>(
   { name, doubts }: Pick<Subject<P>, 'name' | 'doubts'>,
   { text, target, picture }: Supposing<P>,

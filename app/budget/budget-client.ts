@@ -24,18 +24,18 @@ import {
 export interface BudgetClientOptions {
   readonly client: Client;
   readonly taskQueue: string;
-  /** The present configuration, read anew for each reservation. What it throws is thrown by `reserve`. */
+  /** Reads the current configuration for each reservation. `reserve` propagates its errors. */
   readonly ceilings: () => Promise<Ceilings>;
   readonly now: () => number;
-  /** What the ledger begins with when there is none. Default: nothing was spent. */
+  /** Returns the initial state for a new ledger. Defaults to no spending. */
   readonly begin?: () => Promise<BudgetInput>;
-  /** One try of a call, in ms. Default 10 s. */
+  /** Timeout for one attempt, in ms. Defaults to 10 s. */
   readonly tryMs?: number;
-  /** All tries of a call together, in ms. Default 45 s. */
+  /** Timeout for all attempts of a call together, in ms. Defaults to 45 s. */
   readonly giveUpMs?: number;
 }
 
-/** The server takes ten updates in flight on one workflow, over all its clients. */
+/** The server allows ten in-flight updates per workflow, across all clients. */
 const UPDATES_IN_FLIGHT = 4;
 const TRY_MS = 10_000;
 const GIVE_UP_MS = 45_000;
@@ -43,12 +43,12 @@ const PAUSE_MS = 200;
 const LONGEST_PAUSE_MS = 5_000;
 
 /**
- * Asks the budget through Temporal, and starts it when there is none. A call that was not answered is sent again with the
- * same update id, so that it is carried out once: the server knows the id within one run of the workflow, and the
- * ledger knows the reservation beyond it.
+ * Creates a client for the budget workflow, and starts that workflow if necessary. An unanswered call is retried with
+ * the same update ID, so it takes effect once. The server deduplicates the ID within one workflow run, and the ledger
+ * deduplicates the reservation across runs.
  *
- * Both throw MedicError `MEDIC_BUDGET_UNREACHABLE` when there is no answer in time: whether it was carried out is then not known, and
- * nothing may be spent. `MEDIC_BUDGET_SHAPE`: what was sent is malformed, which is a bug of the caller.
+ * Both methods throw MedicError `MEDIC_BUDGET_UNREACHABLE` on timeout. The outcome is then unknown, and nothing may be
+ * spent. `MEDIC_BUDGET_SHAPE` means that the request was malformed, which is a bug in the caller.
  */
 export function createBudgetClient(options: BudgetClientOptions): BudgetPort {
   const turns = inTurns(UPDATES_IN_FLIGHT);
@@ -66,7 +66,7 @@ export function createBudgetClient(options: BudgetClientOptions): BudgetPort {
   };
 }
 
-/** One update; `id` is the same however often it is sent. */
+/** One workflow update. `id` stays the same across retries. */
 interface Message<Body> {
   readonly name: string;
   readonly id: string;
@@ -108,7 +108,7 @@ async function sendWithStart<Answer, Body>(
   leftMs: number,
 ): Promise<Answer> {
   const input: BudgetInput = (await begin?.()) ?? {};
-  // Good for one try only.
+  // A start operation can be used for only one attempt.
   const start = new WithStartWorkflowOperation(WORKFLOWS.budget, {
     workflowId: BUDGET_ID,
     workflowIdConflictPolicy: 'USE_EXISTING',
@@ -125,7 +125,7 @@ async function sendWithStart<Answer, Body>(
   );
 }
 
-/** INVALID_ARGUMENT, PERMISSION_DENIED, UNIMPLEMENTED, UNAUTHENTICATED: asking again gets the same. */
+/** gRPC codes that a retry would not fix: INVALID_ARGUMENT, PERMISSION_DENIED, UNIMPLEMENTED and UNAUTHENTICATED. */
 const FINAL_CODES = [3, 7, 12, 16];
 
 function isFinal(error: unknown): boolean {
@@ -144,10 +144,10 @@ function unreachable({ name, id }: Message<unknown>, error: unknown): MedicError
   return new MedicError('MEDIC_BUDGET_UNREACHABLE', `the budget did not answer \`${name}\` (${id}): ${words}`);
 }
 
-/** A query needs a worker; without one it fails only after half a minute. */
+/** Query timeout. Without a worker, a query would otherwise take 30 seconds to fail. */
 const QUERY_MS = 8_000;
 
-/** The ledger as it is; `null` when no paid call was ever asked for. Throws what Temporal's client throws. */
+/** Returns the current ledger, or `null` if no paid call was ever requested. Propagates Temporal client errors. */
 export async function readLedger(client: Client): Promise<Ledger | null> {
   try {
     const handle = client.workflow.getHandle(BUDGET_ID);

@@ -2,15 +2,15 @@ import { dollars, type Micros } from '../../src/domain/budget/money.js';
 import type { BudgetPort, Reservation, ReserveAnswer } from '../../src/domain/budget/reservation.js';
 
 export interface CapOptions {
-  /** The ceiling. */
+  /** The spending cap. */
   readonly micros: Micros;
-  /** Gets the reason of every refusal, of the ceiling or of the budget. */
+  /** Receives the reason for every refusal, whether from the cap or from the underlying budget. */
   readonly onRefused: (reason: string) => void;
 }
 
 /**
- * A budget of which only so much may be used: what is granted counts at its worst case until it is settled. What goes
- * beyond is refused without asking the budget.
+ * Wraps a budget with a spending cap. A granted reservation counts at its worst case until it is settled. Requests over
+ * the cap are refused without consulting the budget.
  */
 export function capBudget(budget: BudgetPort, { micros, onRefused }: CapOptions): BudgetPort {
   const open = new Map<string, number>();

@@ -14,15 +14,15 @@ import { budgetFromJournal, keepBudget } from './kept-budget.js';
 export interface InstanceBudgetOptions {
   readonly client: Client;
   readonly taskQueue: string;
-  /** Absolute. Holds the journal of what was spent. */
+  /** Absolute path of the home directory, which contains the spending journal. */
   readonly home: string;
   readonly budgetFile: string;
   readonly now: () => number;
 }
 
 /**
- * What the journal of a home holds, for when its ledger does not answer; `null`: nothing was spent. What the last instants
- * brought may be missing.
+ * Builds a budget view from the spending journal, for use when the ledger is not responding. The latest entries may be
+ * missing. Returns `null` if nothing was spent.
  */
 export async function viewOfJournal({
   home,
@@ -35,8 +35,8 @@ export async function viewOfJournal({
 }
 
 /**
- * The budget of a home on which nothing runs, for a verb that makes a call of its own: decided by the journal, and written
- * there, so that the next ledger begins with it.
+ * Creates a budget for a CLI command that makes its own model call while no Medic is running. It decides from the
+ * spending journal and writes to it, so the next ledger includes the cost.
  */
 export function budgetByJournal({
   home,
@@ -55,11 +55,14 @@ export function budgetByJournal({
   return keepBudget({ budget: decided, journal, now });
 }
 
-/** The budget of one instance: the ledger in Temporal, the journal in its home, the ceilings of the present configuration. */
+/**
+ * One instance's budget: the ledger in Temporal, the journal in its home directory, and the currently configured
+ * ceilings.
+ */
 export interface InstanceBudget {
   readonly port: BudgetPort;
   ceilings(): Promise<Ceilings>;
-  /** The ledger as it is, or as the next reservation would begin it. */
+  /** Returns the current ledger or, if there is none, the ledger that the next reservation would start with. */
   view(): Promise<BudgetView>;
 }
 

@@ -12,7 +12,10 @@ export interface KeptBudgetDeps {
   readonly now: () => number;
 }
 
-/** A budget that writes down what it granted before the call may be made, and what became of it once that is booked. */
+/**
+ * Wraps a budget with a journal. A granted reservation is recorded before the call may be made, and a settlement after
+ * it is booked.
+ */
 export function keepBudget({ budget, journal, now }: KeptBudgetDeps): BudgetPort {
   return {
     async reserve(reserved) {
@@ -27,14 +30,14 @@ export function keepBudget({ budget, journal, now }: KeptBudgetDeps): BudgetPort
   };
 }
 
-/** What a ledger begins with when Temporal has none: everything that was spent this month, by the journal. */
+/** Rebuilds this month's spending from the journal, as the initial ledger if Temporal has none. */
 export async function budgetFromJournal(journal: SpendingJournal, now: Instant): Promise<BudgetInput> {
   const spendings = await journal.read(now);
   if (spendings.length === 0) return {};
   return { carried: { v: 1, ledger: spendings.reduce(booked, EMPTY_LEDGER), untold: [] } };
 }
 
-/** It was granted then, whatever the ceilings are now. */
+/** Journal entries were already granted, so they are replayed regardless of the current ceilings. */
 const NO_CEILINGS = { monthUsd: MOST_USD, agents: {}, ticketUsd: MOST_USD, warnAt: 1 };
 
 function booked(ledger: Ledger, spending: Spending): Ledger {

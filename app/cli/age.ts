@@ -1,4 +1,4 @@
-/** `14 s`, `2 m`, `3 h`, `5 d`: how long, in the unit that leaves two digits. */
+/** Formats a duration in the unit that keeps it to two digits: `14 s`, `2 m`, `3 h`, `5 d`. */
 export function age(ms: number): string {
   const seconds = Math.max(0, Math.round(ms / 1000));
   if (seconds < 100) return `${seconds} s`;

@@ -48,13 +48,16 @@ export interface RunAgentOptions {
 }
 
 interface Answer {
-  /** `null`: no Medic runs that could keep it. */
+  /** `null` if Medic is not running, so no ticket was stored. */
   readonly ticket: TicketId | null;
   readonly report: AgentReport;
   readonly explained?: string;
 }
 
-/** `medic agent run NAME --input FILE`: as a ticket where a Medic runs, else at once in this process. Exit 3 with something to do. */
+/**
+ * Implements `medic agent run NAME --input FILE`. Opens a ticket if Medic is running, and otherwise runs the agent in
+ * this process. Exits with 3 if action is needed.
+ */
 export async function runAgent(name: string, options: RunAgentOptions, screen: Screen): Promise<number> {
   const tools = await toolsNamed(name);
   const { material, gaps } = await readMaterial(options.input);
@@ -98,7 +101,7 @@ async function asTicket(
   };
   const agent = await loadAgent(join(agentsFolder(), `${name}.md`));
   const ticket = await startErrand(deps, { agent, material, title: titleOf(material), askedBy: by });
-  // Handed over at once where its tools failed.
+  // The ticket is escalated immediately if the agent's tools fail.
   const tellWait = (event: TrailEvent) => {
     if (event.type === 'waited')
       screen.err(`${ticket} tells ${event.why} at ${tellTime(event.until)}; it goes on without you, too`);

@@ -19,19 +19,19 @@ import { typedCommand } from './typed-command.js';
 export interface AmendOptions extends SpeakerOptions {
   readonly home: string;
   readonly reason: string;
-  /** YAML or JSON; without one the editor opens with the present plan. */
+  /** Plan file in YAML or JSON. If omitted, an editor opens with the current plan. */
   readonly file?: string;
-  /** Approve the amended plan at once, if a person has to. */
+  /** Approves the amended plan immediately if it needs approval. */
   readonly approve?: boolean;
-  /** The plan that was on the card; absent: the present one. */
+  /** The plan that was shown on the approval card. Defaults to the current plan. */
   readonly seen?: Seen;
 }
 
 type Pending = NonNullable<TicketStatus['pending']>;
 
 /**
- * `medic amend T`: answers the pending proposal with other steps, which the kernel judges from scratch. What it refuses
- * comes back as its error, and the plan as it was waits again.
+ * Implements `medic amend T`. Replaces the steps of the pending proposal, and the policy engine evaluates them from
+ * scratch. If it refuses them, its error is thrown and the original plan is pending again.
  */
 export const amend = (text: string, options: AmendOptions, screen: Screen): Promise<number> =>
   withLiveSession(options.home, async (session) => {
@@ -60,7 +60,7 @@ export const amend = (text: string, options: AmendOptions, screen: Screen): Prom
     return EXIT.ok;
   });
 
-/** `null`: the editor left it as it was. */
+/** Reads the plan from a file or an editor. Returns `null` if it was left unchanged in the editor. */
 async function planFrom({ proposal }: Pending, { file }: AmendOptions, screen: Screen): Promise<WrittenPlan | null> {
   if (file !== undefined) return parsePlan({ path: file, text: (await readConfigText(file)).text });
   if (!terminalDialogue(screen)) throw new MedicError('MEDIC_USAGE', 'amend needs --file where no editor can be shown');
@@ -68,10 +68,10 @@ async function planFrom({ proposal }: Pending, { file }: AmendOptions, screen: S
 }
 
 /**
- * The plan as an editor leaves it. One that cannot be read is offered again with what is wrong above it, so that nothing that
- * was typed is lost. `null`: it was left as it was.
+ * Lets the user edit the plan. An invalid plan is reopened with the error at the top, so that no edits are lost.
  *
- * @throws MedicError `MEDIC_CONFIG_*` when a plan with a mistake is left as it was
+ * @returns `null` if the plan was left unchanged.
+ * @throws MedicError `MEDIC_CONFIG_*` if an invalid plan is left unchanged.
  */
 export async function editPlan(
   proposal: Pick<Pending['proposal'], 'number' | 'title' | 'steps'>,
@@ -112,6 +112,6 @@ const send = ({ client }: LiveSession, id: TicketId, amendment: Amendment): Prom
     .executeUpdate<Amended, [Amendment]>(MESSAGES.amend, { args: [amendment] })
     .catch(throwRefusal);
 
-/** With the code of the ruling, which ends the verb with "denied by policy". */
+/** Creates an error with the policy decision's code, so that the command exits with "denied by policy". */
 const refusal = ({ code }: Ruling, message: string): MedicError =>
   new MedicError(code !== undefined && code in ERRORS ? (code as ErrorCode) : 'MEDIC_POLICY_FORBIDDEN', message);

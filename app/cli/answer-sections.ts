@@ -16,7 +16,7 @@ export interface Beside {
   readonly home: string;
 }
 
-/** An answer as a person reads it: what it comes to, then what it rests on. */
+/** Formats an answer for display: the conclusion first, then the supporting evidence. */
 export function answerSections(answer: Answer, { tickets, home }: Beside): readonly Section[] {
   const { target, state, broken, brokenElsewhere, notChecked, quorum, board, queries, end } = answer;
   const open = board.filter((one) => one.status === 'open');
@@ -50,7 +50,7 @@ const NOT_UNDERSTOOD = [
 
 const isUnderstood = ({ intent, reasoner }: Answer): boolean => intent !== 'other' || reasoner !== 'rules';
 
-/** What a reasoner found is the answer only if the question asked for it. */
+/** Builds the opening sections. The reasoner's finding is shown as the answer only if the question asked for it. */
 function leadSections(answer: Answer): readonly Section[] {
   const { quorum, reasoner, broken } = answer;
   if (!quorum && isUnderstood(answer)) return [['answer', wordsOf(answer)]];
@@ -76,7 +76,7 @@ function listTickets({ tickets, home }: Beside): readonly string[] {
   );
 }
 
-/** The last answer to each. */
+/** Keeps only the latest result of each query. */
 const newest = (queries: readonly Evidence[]): readonly Evidence[] => [
   ...new Map(queries.map((one) => [one.call ? callBytes(one.call) : one.id, one])).values(),
 ];
@@ -85,7 +85,7 @@ const listed = (board: readonly Hypothesis[]): readonly string[] =>
   board.length > 0 ? [board.map(({ cause }) => causeName(cause)).join(', ')] : [];
 
 function wordsOf({ target, broken, brokenElsewhere, board, end, reasoner }: Answer): readonly string[] {
-  // A model was told to answer by these words.
+  // The model is instructed to put its answer in the escalation text.
   if (end.kind === 'escalate' && reasoner !== 'rules') return end.why.split('\n');
   const first = leading(board);
   const known = first && first.status !== 'open' ? first : null;
@@ -98,7 +98,7 @@ function wordsOf({ target, broken, brokenElsewhere, board, end, reasoner }: Answ
   return end.kind === 'propose' ? [end.proposal.title] : end.why.split('\n');
 }
 
-/** For scripts. */
+/** Builds the JSON form of an answer, for scripts. */
 export function answerJson(answer: Answer, { tickets }: Pick<Beside, 'tickets'>) {
   const { target, state, broken, brokenElsewhere, notChecked, quorum, board, queries, end, reasoner, usd } = answer;
   return {

@@ -6,30 +6,33 @@ import type { Decision, TicketStatus } from '../../workflows/contract.js';
 import { signer } from './identity.js';
 import { speaker } from './speaker.js';
 
-/** Who speaks, and whether it is signed. */
+/** Options that identify the user and control signing. */
 export interface SpeakerOptions {
-  /** Only where nothing is signed. */
+  /** The user's name, for unsigned messages only. */
   readonly by?: string;
-  /** File of the identity that signs; default: the usual one, if there is one. */
+  /** Identity file to sign with. Defaults to the standard identity, if it exists. */
   readonly identity?: string;
   readonly unsigned?: boolean;
 }
 
-/** How a person answers. */
+/** Options for responding to a proposal. */
 export interface AnswerOptions extends SpeakerOptions {
-  /** How long it may be acted on, ms. */
+  /** Validity period of the decision, in ms. */
   readonly for?: number;
 }
 
 export interface Said {
-  /** The present proposal. */
+  /** The pending proposal. */
   readonly pending: NonNullable<TicketStatus['pending']>;
   readonly said: Omit<Decision, 'by' | 'proposal' | 'basisHash' | 'expiresAt' | 'signature'>;
-  /** ms */
+  /** Current time, in epoch ms. */
   readonly now: number;
 }
 
-/** An answer to the present proposal, bound to its basis and its run. Throws as `sayAs`. */
+/**
+ * Builds a decision on the pending proposal, bound to its approval facts and its workflow run. Throws the same errors
+ * as `sayAs`.
+ */
 export const answerAs = (options: AnswerOptions, { pending, said, now }: Said): Promise<Decision> =>
   sayAs(options, {
     run: pending.run,
@@ -40,18 +43,18 @@ export const answerAs = (options: AnswerOptions, { pending, said, now }: Said): 
     },
   });
 
-/** What is said, and what it is about. */
+/** A user's message and the workflow run that it applies to. */
 export interface Saying<S> {
-  /** Default: a decision. */
+  /** Defaults to a decision. */
   readonly purpose?: Purpose;
   readonly run: string;
   readonly said: S & { readonly expiresAt: string };
 }
 
 /**
- * The same with the name of whoever speaks, signed if there is an identity.
+ * Adds the user's name to a message, and signs the message if an identity exists.
  *
- * @throws MedicError `MEDIC_IDENTITY_UNREADABLE`, or `MEDIC_USAGE` when `--by` names somebody else than the identity
+ * @throws MedicError `MEDIC_IDENTITY_UNREADABLE`, or `MEDIC_USAGE` if `--by` does not match the identity.
  */
 export async function sayAs<S extends object>(
   { by, identity: file, unsigned }: SpeakerOptions,
@@ -63,7 +66,7 @@ export async function sayAs<S extends object>(
   return signed({ purpose, run, answer: { ...said, by: identity.name }, key: identity.key });
 }
 
-/** What is carried out at once needs no more. */
+/** Returns a short expiry time, which is enough for a request that is handled immediately. */
 export const inAWhile = (now: number): string => instant(now + USUAL_MS);
 
 const otherName = (by: string, name: string): MedicError =>
@@ -74,10 +77,13 @@ const otherName = (by: string, name: string): MedicError =>
   );
 
 const USUAL_MS = 15 * 60_000;
-/** A little less than the longest that counts, as clocks differ. */
+/** Slightly less than the maximum accepted validity, to allow for clock skew. */
 const LONGEST_MS = 23 * 3_600_000;
 
-/** Unless it is said: as long as the proposal waits, since a second person may be needed, and at least a quarter of an hour. */
+/**
+ * Returns the expiry time of a decision. By default it is valid for as long as the proposal is pending, because a
+ * second approver may be needed, and for at least 15 minutes.
+ */
 function holdsUntil({ for: forMs }: AnswerOptions, { pending, now }: Pick<Said, 'pending' | 'now'>): string {
   if (forMs !== undefined) return instant(now + forMs);
   const waitsMs = Date.parse(pending.expiresAt ?? '') - now;

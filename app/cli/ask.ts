@@ -17,13 +17,16 @@ import { subjectMeant } from './subject-meant.js';
 export interface AskOptions {
   readonly home: string;
   readonly config?: string;
-  /** Absent: the only one, or the one that the question names. */
+  /** Defaults to the only subject, or to the one named in the question. */
   readonly subject?: string;
   readonly reasoner: WorkerSettings['reasoner'];
   readonly json?: boolean;
 }
 
-/** `medic ask "why is tikv-2 slow?"`: what Medic finds out now, read-only, with the queries that it rests on. */
+/**
+ * Implements `medic ask "why is tikv-2 slow?"`. Investigates with read-only queries, then prints the findings and the
+ * queries behind them.
+ */
 export async function ask(text: string, options: AskOptions, screen: Screen): Promise<number> {
   const { home, reasoner, json } = options;
   await checkReasoner(reasoner, { env: process.env, home });

@@ -28,17 +28,18 @@ import { thinkingOf } from './thinking.js';
 
 export interface BacktestOptions {
   readonly home: string;
-  /** One of the two. */
+  /** Exactly one of `policy` and `prompt` is required. */
   readonly policy?: string;
   readonly prompt?: string;
-  /** USD that all calls of one backtest may cost. */
+  /** Maximum total cost of the model calls in one backtest, in USD. */
   readonly ceiling: number;
   readonly json?: boolean;
 }
 
 /**
- * `medic backtest --policy FILE | --prompt FILE [BUNDLE...]`: what the archived tickets, and those in the files, would have been
- * ruled or thought. Exit 3 where something would have changed; what cannot be told is listed and counts as no change.
+ * Implements `medic backtest --policy FILE | --prompt FILE [BUNDLE...]`. Re-evaluates the archived tickets and the
+ * given bundles with another policy or prompt. Exits with 3 if any outcome would change. Undetermined outcomes are
+ * listed and count as unchanged.
  */
 export async function backtest(files: readonly string[], options: BacktestOptions, screen: Screen): Promise<number> {
   if ((options.policy === undefined) === (options.prompt === undefined))
@@ -85,7 +86,7 @@ interface Past extends PastTicket {
   runs(): Promise<KnownRuns>;
 }
 
-/** `missing`: it cannot be tested at all. */
+/** A past ticket, or in `missing` the reason that it cannot be tested. */
 type PastOrMissing = Past | { readonly name: string; readonly missing: string };
 
 const named = ({ name }: PastOrMissing, rows: readonly BacktestRow[]): BacktestRow[] =>
@@ -127,7 +128,7 @@ async function fromFile(file: string): Promise<PastOrMissing> {
 }
 
 interface Around extends Pick<Past, 'evidence'> {
-  /** Over what is known beside the ticket. */
+  /** Loads the other runs that are known alongside the ticket. */
   runs(): Promise<(of: TicketId) => KnownRuns>;
 }
 
@@ -154,7 +155,7 @@ function byPrompt({ home, prompt = '', ceiling }: BacktestOptions, session: Sess
   const otherwise = nobody(() => refused || 'no model could be asked');
   const files = once(() => contentWith(prompt));
   return async (one) => {
-    // Conversations that are thought anew are not kept.
+    // Transcripts created by the backtest are not stored.
     const evidence = createOverlayStore({ below: one.evidence });
     const reasoner = { kind: 'claude' } as const;
     const paid = { guard, otherwise, files: await files() };
@@ -164,7 +165,7 @@ function byPrompt({ home, prompt = '', ceiling }: BacktestOptions, session: Sess
   };
 }
 
-/** Refuses to think: rules in the place of a model would say nothing about its prompt. */
+/** Creates a reasoner that always fails. Falling back to the rules would reveal nothing about the prompt under test. */
 const nobody = (why: () => string): Reasoner => ({
   name: 'nobody',
   reason: async () => {

@@ -15,8 +15,8 @@ export interface BudgetOptions {
 }
 
 /**
- * `medic budget`: what paid calls of this month cost, what is left, and the forecast. Where no ledger answers, the journal of the
- * home tells it, and that is said.
+ * Implements `medic budget`. Shows this month's spending on paid calls, the remaining budget and the forecast. If the
+ * ledger is not responding, reads the journal in the home directory and prints a notice.
  */
 export async function showBudget({ home, json }: BudgetOptions, screen: Screen): Promise<number> {
   const { view, why } = await readBudget(home);
@@ -38,7 +38,7 @@ async function readBudget(home: string): Promise<{ readonly view: BudgetView; re
   }
 }
 
-/** Sentences to stderr, the accounts as one table to stdout. */
+/** Prints the summary to stderr and a table of the accounts to stdout. */
 export function printBudget(view: BudgetView, screen: Screen): void {
   for (const line of sentences(view)) screen.err(line);
   printTable(screen, {

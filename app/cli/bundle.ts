@@ -24,7 +24,7 @@ interface BundleOptions {
   readonly home: string;
 }
 
-/** `medic export T [FILE]`: one ticket, open or closed, with all its evidence in one file. */
+/** Implements `medic export T [FILE]`. Writes an open or closed ticket and all of its evidence to one file. */
 export const exportTicket = (
   text: string,
   file: string | undefined,
@@ -49,7 +49,10 @@ export const exportTicket = (
     return EXIT.ok;
   });
 
-/** `medic import FILE`: into the archive of a home, to be read, replayed and thought again there. */
+/**
+ * Implements `medic import FILE`. Adds a bundle to the archive in the home directory, where it can be read, replayed
+ * and run through a reasoner again.
+ */
 export async function importBundle(file: string, { home }: BundleOptions, screen: Screen): Promise<number> {
   const bytes = await readFile(file).catch((failure: Error) => {
     throw new MedicError('MEDIC_BUNDLE_UNREADABLE', failure.message);
@@ -71,7 +74,10 @@ export async function importBundle(file: string, { home }: BundleOptions, screen
   return EXIT.ok;
 }
 
-/** What is here already and must not be lost; `null`: nothing, or less of the same. */
+/**
+ * Describes the existing record that the import would overwrite. Returns `null` if there is none, or if it is an older
+ * record of the same ticket.
+ */
 async function whyKept(
   archive: Archive,
   { ticket: { id }, run, closedAt }: ArchivedTicket,
@@ -84,7 +90,7 @@ async function whyKept(
   return known.run !== run || known.closedAt > closedAt ? `a later record of ${id} (${known.phase})` : null;
 }
 
-/** How the runs before the last one ended: with what the next one began. */
+/** Reconstructs the final state of each earlier run from the input of the run that followed it. */
 function earlierRuns({ archived, earlier = [] }: Bundle, source: string): ArchivedTicket[] {
   return earlier.flatMap((history, index) => {
     const next = parseHistory(earlier[index + 1] ?? archived.history ?? '', source);
@@ -108,10 +114,13 @@ const asArchived = (
   ...recorded,
 });
 
-/** A query needs a worker; without one it fails only after half a minute. */
+/** Timeout for the workflow query. A query needs a worker, and without one it would take 30 seconds to fail. */
 const QUERY_MS = 8_000;
 
-/** As it stands now while the server has it open, also again after it had ended; else from the archive. */
+/**
+ * Returns the ticket's live state if it is open on the server, even if it was reopened. Otherwise returns the archived
+ * record.
+ */
 async function recordedIn(
   { book, client }: Session,
   id: TicketId,

@@ -10,8 +10,8 @@ export interface WantedProfile {
 }
 
 /**
- * The time table for a lab on this machine, and a word about it where the machine is too busy for the one that was wanted. What
- * this process met while it started tells how busy it is.
+ * Chooses the timing profile for a lab, with a warning if this machine is too busy for the requested one. The load is
+ * estimated from the scheduling delay of this process during start-up.
  */
 export function timeTable(
   { profile, isUsualProfile = false }: WantedProfile,
@@ -29,10 +29,10 @@ export function timeTable(
   return { profile: 'real', why: `${words}. So --profile real is taken: all of it takes some minutes` };
 }
 
-/** What a machine that is too busy does to a start. */
+/** Start-up errors that an overloaded machine can cause. */
 const TOO_LATE = new Set(['MEDIC_LAB_UNHEALTHY', 'MEDIC_PROCESS_NOT_READY']);
 
-/** Lets what was not ready in time say that the machine is too busy, where it is. */
+/** Awaits `work`. If it fails with a readiness timeout and the machine is overloaded, adds that to the error. */
 export async function orTooBusy<T>(work: Promise<T>, slowdown = () => slowdownOf(readScheduled())): Promise<T> {
   try {
     return await work;
@@ -48,10 +48,12 @@ export async function orTooBusy<T>(work: Promise<T>, slowdown = () => slowdownOf
 }
 
 const ASK_MS = 5_000;
-/** A start alone keeps a small machine busy for a while. */
+/** Number of consecutive busy polls before warning. Start-up alone keeps a small machine busy for a while. */
 const ASKED_BEFORE_SAID = 6;
 
-/** Says once that the worker finds this machine too busy to judge by, and once that it is over. */
+/**
+ * Prints one message when the worker finds the machine too busy for reliable health checks, and one when it recovers.
+ */
 export function tellWhenBusy({ metricsUrl }: { readonly metricsUrl: string }, say: Say): void {
   let times = 0;
   const ask = async () => {

@@ -19,10 +19,10 @@ interface ChaosOptions {
   readonly json?: boolean;
 }
 
-/** The journal lies beside the lab, not in it: the operator under test does not look there. */
+/** Opens the chaos journal. It is stored outside the lab directory, where the operator under test does not read. */
 const journalOf = (home: string) => openChaosJournal(join(home, 'chaos'));
 
-/** `medic chaos list`: the faults there are, and what was injected. */
+/** Implements `medic chaos list`. Lists the available faults and the recorded injections. */
 export async function listFaults({ home, json }: ChaosOptions, screen: Screen): Promise<number> {
   const faults = (await allFaults()).map(({ name, describe, targets }) => ({ name, targets, describe }));
   const injections = journalOf(home).list();
@@ -66,8 +66,8 @@ export function wishOf({ target, seed }: { readonly target?: string; readonly se
 }
 
 /**
- * `medic chaos matrix`: every fault on a fresh lab of its own that nobody operates, injected, confirmed and healed. Exit 3
- * when a row does not hold.
+ * Implements `medic chaos matrix`. Injects, confirms and heals every fault on a fresh, dedicated lab with no operator.
+ * Exits with 3 if any row fails.
  */
 export async function matrix(
   { home, type: name, json, machines }: ChaosOptions & { readonly type: string; readonly machines?: boolean },
@@ -80,7 +80,8 @@ export async function matrix(
   await kind.fetch?.(screen.err);
   const launched = machines ? await launchMachines(type, folder, screen) : kind.launch({ dir: join(folder, 'lab') });
   try {
-    // Machines answer too slowly for what has to be seen within a second in a lab as usual.
+    // Lab machines respond too slowly for faults whose effect must be visible within a second, as it is in a regular
+    // lab.
     const faults = machines ? kind.faults.filter(({ wants }) => wants === undefined) : kind.faults;
     for (const { name: left } of kind.faults.filter((fault) => !faults.includes(fault)))
       screen.err(`${left}: left out, it wants a lab of its own`);
@@ -114,7 +115,7 @@ async function launchMachines(type: LabSubjectType, home: string, { err: tell }:
 
 const STORES = 4;
 
-/** `yes`; else what does not: `no: effect, gone` */
+/** Returns `yes`, or lists the failed checks, such as `no: effect, gone`. */
 function holdsWords(row: MatrixRow): string {
   if (row.skipped !== null) return '-';
   return rowHolds(row) ? 'yes' : `no: ${missingOf(row).join(', ')}`;
@@ -122,7 +123,9 @@ function holdsWords(row: MatrixRow): string {
 
 const noteOf = ({ skipped, note }: MatrixRow): string => (skipped === null ? note : `skipped: ${skipped}`);
 
-/** `medic chaos confirm|truth|heal ID`; `truth` exits 3 while the fault is present or cannot be told. */
+/**
+ * Implements `medic chaos confirm|truth|heal ID`. `truth` exits with 3 if the fault is present or its state is unknown.
+ */
 export async function askInjection(
   verb: 'confirm' | 'truth' | 'heal',
   id: string,

@@ -4,18 +4,21 @@ import { fitToShow, type Known } from '../../src/domain/text/clean.js';
 
 const NAMES = ['bold', 'dim', 'green', 'red'] as const;
 
-/** Colours, or the bare text where none are wanted. */
+/** Colour functions. They return the text unchanged if colour is disabled. */
 export type Paint = Readonly<Record<(typeof NAMES)[number], (text: string) => string>>;
 
 export interface Colours {
   readonly paint: Paint;
-  /** A text as it goes to the terminal: only what `paint` painted steers it, whatever else stands in it. */
+  /**
+   * Prepares text for the terminal. Only the colours added by `paint` become escape sequences, whatever else the text
+   * contains.
+   */
   shown(text: string): string;
 }
 
 /**
- * Painted text carries marks that nobody else can write, as they are new in each process. They become control characters once all
- * others in the text are harmless.
+ * Creates the colour functions. Coloured text carries markers that cannot be forged, because they are random in each
+ * process. The markers become escape sequences after all other control characters have been neutralised.
  */
 export function createColours(isWanted: boolean, secrets: Known): Colours {
   const mark = privateCharacter() + privateCharacter();
@@ -26,7 +29,7 @@ export function createColours(isWanted: boolean, secrets: Known): Colours {
   const marks = new RegExp(`${mark}(\\d)`);
   return {
     paint: { bold: painter('bold'), dim: painter('dim'), green: painter('green'), red: painter('red') },
-    // Between the marks: what hides a secret must not take the end of a colour with it.
+    // Sanitise the parts between markers separately, so that redacting a secret cannot remove the end of a colour.
     shown: (text) =>
       text
         .split(marks)
@@ -35,5 +38,8 @@ export function createColours(isWanted: boolean, secrets: Known): Colours {
   };
 }
 
-/** Unicode gives them no meaning. As long as the codes that they stand for, so that lines are broken where they were. */
+/**
+ * Returns a random Unicode private-use character. Markers are as long as the escape codes they replace, so line
+ * wrapping is unaffected.
+ */
 const privateCharacter = (): string => String.fromCodePoint(randomInt(0xf0000, 0xffffe));

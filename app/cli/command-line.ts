@@ -8,7 +8,7 @@ import { asSilence } from './silence.js';
 import { verbNamed } from './verb-named.js';
 import { wrap } from './wrap.js';
 
-/** Runs one command line and returns its exit code; every failure becomes words and a code. */
+/** Runs one command line and returns its exit code. Every failure becomes a message and an exit code. */
 export async function runCommandLine(argv: readonly string[], screen: Screen): Promise<number> {
   let code: number = EXIT.ok;
   const done = (ended: number) => {
@@ -25,7 +25,7 @@ export async function runCommandLine(argv: readonly string[], screen: Screen): P
   }
 }
 
-/** `help VERB`, or a group of verbs without one of them. */
+/** Checks for `help COMMAND`, or for a command group given without a subcommand. */
 function wantsHelp(argv: readonly string[], { verb, rest }: ReturnType<typeof verbNamed>): boolean {
   return rest.length === 0 && (argv[0] === 'help' || verb.commands.length > 0);
 }
@@ -34,7 +34,7 @@ async function tellFailure(
   error: unknown,
   { screen, program, verb }: { readonly screen: Screen; readonly program: Command; readonly verb: Command },
 ): Promise<number> {
-  // Help and version end with 0, by an error.
+  // Commander ends help and version output by throwing an error with exit code 0.
   if (error instanceof CommanderError && error.exitCode === 0) return EXIT.ok;
   const known = await asMedicError(error, verb);
   if (!known) {
@@ -46,7 +46,10 @@ async function tellFailure(
   return exitCodeOf(known.code);
 }
 
-/** One line in a pipe; on a terminal wrapped to its width, and the next step begins a line of its own. */
+/**
+ * Prints an error on one line if the output is piped. On a terminal, wraps it to the width and puts the next step on
+ * its own line.
+ */
 function printError(screen: Screen, error: MedicError): void {
   const { errColumns } = screen;
   if (errColumns === null) return screen.err(errorLine(error));
@@ -61,7 +64,10 @@ async function asMedicError(error: unknown, verb: Command): Promise<MedicError |
   return asSilence(error);
 }
 
-/** `error: unknown option '--falt'\n(Did you mean --fault?)` in one line. */
+/**
+ * Joins a Commander error, such as `error: unknown option '--falt'`, and its `(Did you mean --fault?)` hint into one
+ * line.
+ */
 const usageWords = ({ message }: CommanderError): string =>
   message
     .replace(/^error: /, '')

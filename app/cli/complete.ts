@@ -13,7 +13,10 @@ interface Offer {
   readonly what?: string;
 }
 
-/** What may stand at the end of these words: a value and its description a line, or `:files` for the shell's own. */
+/**
+ * Prints shell completions for `words`: one value and its description per line, or `:files` to request the shell's file
+ * completion.
+ */
 export async function complete(words: readonly string[], program: Command, screen: Screen): Promise<number> {
   const [, option, typed = words.at(-1) ?? ''] = /^(--[\w-]+)=(.*)$/.exec(words.at(-1) ?? '') ?? [];
   const before = [...words.slice(0, -1), ...(option ? [option] : [])].filter((word) => word !== '=');
@@ -28,13 +31,13 @@ export async function complete(words: readonly string[], program: Command, scree
   return EXIT.ok;
 }
 
-/** A value that help names: `ticket`, `file`. */
+/** An expected value, named as in the help text, such as `ticket` or `file`. */
 interface Wanted {
   readonly name: string;
   readonly choices?: readonly string[];
 }
 
-/** What the option before it takes; `null`: there is none, or it takes nothing. */
+/** Returns the value that the preceding option expects, or `null` if there is no such option or it takes no value. */
 function wantedBy(verb: Command, rest: readonly string[]): Wanted | null {
   const option = verb.options.find(({ long }) => long === rest.at(-1));
   if (!option || !(option.required || option.optional)) return null;
@@ -42,7 +45,7 @@ function wantedBy(verb: Command, rest: readonly string[]): Wanted | null {
   return { name: placeholder === 'name' ? option.name() : placeholder, choices: option.argChoices };
 }
 
-/** The argument that follows those that are there. */
+/** Returns the next positional argument after those already given. */
 function argumentAfter(verb: Command, rest: readonly string[]): Wanted | null {
   const given = rest.filter((word, at) => !word.startsWith('-') && wantedBy(verb, rest.slice(0, at)) === null).length;
   const last = verb.registeredArguments.at(-1);
@@ -76,18 +79,18 @@ async function valuesOf({ name, choices }: Wanted, before: readonly string[]): P
   return name === 'fault' ? (await allFaults()).map((fault) => fault.name) : [];
 }
 
-/** As it was typed, so without what a shell makes of it. */
+/** Finds the home directory in the typed words, which the shell has not yet unquoted or expanded. */
 function homeIn(words: readonly string[]): string {
   const at = words.indexOf('--home');
   const typed = at < 0 ? '' : (words[at + 1] ?? '').replaceAll(/["'\\]/g, '').replace(/^~(?=\/|$)/, homedir());
   return typed || process.env.MEDIC_HOME || '.medic';
 }
 
-/** More would only be scrolled by. */
+/** Maximum number of archived tickets to offer. More would scroll off the screen. */
 const SHOWN_TICKETS = 50;
 const TEMPORAL_WITHIN_MS = 2_000;
 
-/** Those that are open, and the newest of the archive. */
+/** Returns the IDs of the open tickets and the most recently archived ones. */
 async function ticketsOf(home: string): Promise<string[]> {
   const [open, archived] = await Promise.all([
     inTime(() => openTickets(home), TEMPORAL_WITHIN_MS).catch(() => null),
@@ -96,7 +99,7 @@ async function ticketsOf(home: string): Promise<string[]> {
   return [...new Set([...(open ?? []), ...archived.slice(-SHOWN_TICKETS).reverse()])];
 }
 
-/** Throws where nothing runs or answers. */
+/** Lists the open tickets. Throws if Temporal is not running or not responding. */
 async function openTickets(home: string): Promise<string[]> {
   const instance = readInstance({ home });
   const { connectClient } = await import('../client/connection.js');

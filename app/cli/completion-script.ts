@@ -7,8 +7,8 @@ import { MEDIC, typedWord } from './typed-command.js';
 export type Shell = 'bash' | 'zsh' | 'fish';
 
 /**
- * `medic completion SHELL`: what a shell reads at its start. At each Tab it asks `medic complete -- WORDS`, the last of which is
- * the one to be completed, and gets a value and its description a line, or `:files`.
+ * Implements `medic completion SHELL`. Prints the script that a shell loads at start-up. On each Tab, the script calls
+ * `medic complete -- WORDS` to complete the last word. That prints one value and its description per line, or `:files`.
  */
 export function completionScript(shell: Shell, screen: Screen): number {
   const program = MEDIC === 'medic' ? MEDIC : typedWord(join(packageRoot(), 'medic'));
@@ -16,9 +16,9 @@ export function completionScript(shell: Shell, screen: Screen): number {
   return EXIT.ok;
 }
 
-/** What was typed is handed on as words and never evaluated: a Tab must not run the command substitutions in it. */
+/** The scripts pass the typed text as words and never evaluate it, so that Tab cannot run command substitutions. */
 const SCRIPTS: Readonly<Record<Shell, (program: string) => string>> = {
-  // Bash takes the `=` of `--fault=` for a word.
+  // Bash treats the `=` in `--fault=` as a separate word.
   bash: (program) => `_medic() {
   local answer cur="\${COMP_WORDS[COMP_CWORD]}"
   if [[ $cur == = ]]; then cur=; fi

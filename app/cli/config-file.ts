@@ -12,13 +12,13 @@ import type { Screen } from './screen.js';
 
 const DEFAULT = 'medic.yaml';
 
-/** The absolute path of the medic.yaml that is read when no other one is asked for. */
+/** Returns the absolute path of the default medic.yaml. */
 export const usualConfigFile = (): string => resolve(process.env.MEDIC_CONFIG || DEFAULT);
 
 /**
- * The absolute path of the medic.yaml in force; `null`: none was asked for and none is here.
+ * Returns the absolute path of the medic.yaml to use, or `null` if none was specified and the default does not exist.
  *
- * @throws MedicError `MEDIC_CONFIG_UNREADABLE` when the one that was asked for is not there
+ * @throws MedicError `MEDIC_CONFIG_UNREADABLE` if the specified file does not exist.
  */
 export function configFile(asked: string | undefined): string | null {
   const path = resolve(asked ?? DEFAULT);
@@ -28,8 +28,8 @@ export function configFile(asked: string | undefined): string | null {
 }
 
 /**
- * As {@link configFile}, and all that it and the shipped files say read once: a mistake is refused now rather than at the first
- * incident, and what names nothing is told at every start.
+ * Like {@link configFile}, but also validates that file and the bundled files. Errors surface now rather than at the
+ * first incident. References that match nothing produce a warning at every start.
  */
 export async function checkedConfig(asked: string | undefined, screen: Screen): Promise<string | null> {
   const path = configFile(asked);
@@ -37,12 +37,12 @@ export async function checkedConfig(asked: string | undefined, screen: Screen): 
   return path;
 }
 
-/** medic.yaml, the policies that it names, and the files of the package. Throws `MEDIC_CONFIG_*`. */
+/** Loads medic.yaml, the policies that it references, and the bundled files. Throws `MEDIC_CONFIG_*`. */
 async function readAll(path: string | null): Promise<{ readonly warnings: readonly string[] }> {
   const { policyFile, budgetFile, agentFile } = contentFiles();
   const known = await knownNames();
   const medic = await loadMedic(path, known);
-  // One that is missing is among the warnings of medic.yaml: it must not stop the other subjects.
+  // A missing policy is already a medic.yaml warning, and must not block the other subjects.
   const policies = medic.subjects.flatMap(({ policy }) => (policy !== undefined && existsSync(policy) ? [policy] : []));
   const read = await Promise.all([
     ...[policyFile, ...new Set(policies)].map((file) => loadPolicy(file, known)),

@@ -4,13 +4,16 @@ import type { Dialogue } from './dialogue.js';
 import { EXIT } from './exit-codes.js';
 import type { Screen } from './screen.js';
 
-/** What the keys of the card do. Answers are bound to the proposal and basis of the card that was seen. */
+/**
+ * Handlers for the keys on the approval card. Responses are bound to the proposal and approval facts that the card
+ * showed.
+ */
 export interface CardActions {
   decide(answer: 'approve' | 'deny', reason: string, seen: CardView): Promise<number>;
   amend(reason: string, seen: CardView): Promise<number>;
   hint(text: string): Promise<number>;
   take(reason: string): Promise<number>;
-  /** The card as it is now. */
+  /** Fetches the current card. */
   reread(): Promise<CardView>;
 }
 
@@ -24,10 +27,10 @@ export interface Conversation {
 const KEYS = '[a]pprove [d]eny a[m]end [h]int [t]ake [e]vidence N [q] later > ';
 
 /**
- * Shows the card and does what is typed until something was answered. An answer to a plan that has changed meanwhile is not
- * sent: the card is shown again, with what changed.
+ * Shows the card and handles input until the user responds. If the plan has changed in the meantime, the response is
+ * not sent and the card is shown again with the changes.
  *
- * @returns the exit code: that of the answer, or `pending` when it is left for later
+ * @returns The exit code of the response, or `pending` if the user postpones.
  */
 export async function converse({ view, actions, dialogue, screen }: Conversation): Promise<number> {
   let seen = view;
@@ -52,14 +55,17 @@ function leave({ status }: CardView, screen: Screen): number {
   return EXIT.pending;
 }
 
-/** The plan changed, or the kernel refused an amendment of it: there may be another card to answer. */
+/**
+ * Checks whether the plan changed or the policy engine refused an amendment. In either case there may be another card
+ * to respond to.
+ */
 const isAboutThePlan = (error: unknown): error is MedicError =>
   error instanceof MedicError &&
   (error.code === 'MEDIC_DECIDE_STALE' ||
     error.code.startsWith('MEDIC_POLICY_') ||
     error.code.startsWith('MEDIC_CONFIG_'));
 
-/** `null`: nothing was answered yet. */
+/** Handles one typed key. Returns an exit code, or `null` if no response was sent yet. */
 async function carryOut(typed: string, { view, actions, dialogue, screen }: Conversation): Promise<number | null> {
   const ask = (what: string) => askWords(what, { dialogue, screen });
   const [key = '', argument = ''] = typed.split(/\s+/, 2);
@@ -94,7 +100,7 @@ async function carryOut(typed: string, { view, actions, dialogue, screen }: Conv
   }
 }
 
-/** `null`: nothing was typed, so nothing is done. */
+/** Prompts for text. Returns `null` for empty input, which cancels the action. */
 async function askWords(
   what: string,
   { dialogue, screen }: Pick<Conversation, 'dialogue' | 'screen'>,
@@ -105,7 +111,7 @@ async function askWords(
   return null;
 }
 
-/** What cannot be taken back is not approved by one letter. */
+/** Requires a typed confirmation for an irreversible plan, so that a single key cannot approve it. */
 async function isMeant(
   { status }: CardView,
   { dialogue, screen }: Pick<Conversation, 'dialogue' | 'screen'>,

@@ -19,8 +19,8 @@ export interface DecideOptions {
 }
 
 /**
- * `medic decide T`: the decision card. On a terminal it asks what to do; elsewhere it only shows the card and ends with 8, as
- * somebody is waited for.
+ * Implements `medic decide T`. On a terminal, shows the approval card and prompts for a decision. Otherwise only prints
+ * the card and exits with 8 (waiting for a person).
  */
 export const decideVerb = (
   text: string,
@@ -39,7 +39,10 @@ export const decideVerb = (
     return EXIT.pending;
   });
 
-/** `medic approve T` and `medic deny T`: with a reason the answer is sent; without one, on a terminal, the card asks. */
+/**
+ * Implements `medic approve T` and `medic deny T`. Sends the decision if a reason is given. Otherwise shows the
+ * interactive card, on a terminal.
+ */
 export function answerOrAsk(
   answer: 'approve' | 'deny',
   text: string,

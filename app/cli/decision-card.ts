@@ -7,25 +7,25 @@ import { age } from './age.js';
 import { printLine, printSection } from './paragraph.js';
 import type { Screen } from './screen.js';
 
-/** What a person decides by. */
+/** The data shown on the approval card. */
 export interface CardView {
   readonly status: TicketStatus & { readonly pending: PendingView };
   readonly board: readonly Hypothesis[];
   readonly evidence: readonly Evidence[];
-  /** ms */
+  /** Current time, in epoch ms. */
   readonly now: number;
 }
 
 type PendingView = NonNullable<TicketStatus['pending']>;
 
 /**
- * The decision card: the plan in plain words, why, what each step runs and what policy says of it, how it is taken back, what
- * the ruling rests on, and what happens if nobody answers. Whole lines in a pipe, wrapped on a terminal.
+ * Prints the approval card: the plan and its rationale, each step's command and policy decision, the rollback, the
+ * approval facts, and what happens without a response. Lines are wrapped on a terminal but not in a pipe.
  */
 export function printCard(view: CardView, screen: Screen): void {
   const { status, board, evidence, now } = view;
   const { ticket: id, severity, symptom, pending } = status;
-  // All that does not depend on the clock is in the hash that the answer will name.
+  // Everything that does not depend on the clock is covered by the hash that the decision refers to.
   const [[, [ticket]], first, ...why] = caseSections({
     id,
     severity,
@@ -49,7 +49,7 @@ function times({ status: { openedAt, pending }, now }: CardView): string {
 const changed = (changes: readonly string[] = []): readonly Section[] =>
   changes.length > 0 ? [['changed', ['since it was last seen:', ...changes.map((line) => `- ${line}`)]]] : [];
 
-/** While the question is being sent out only its expiry is known. */
+/** Returns the scheduled events. While the approval request is still being sent, only its expiry is known. */
 function aheadOf({ ahead = [], pending: { expiresAt } }: CardView['status']): readonly Moment[] {
   return ahead.length > 0 || !expiresAt ? ahead : [{ what: 'expire', at: expiresAt }];
 }

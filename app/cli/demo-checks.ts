@@ -4,7 +4,7 @@ import { findFault } from '../../chaos/faults.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { loadPlaybooks } from '../../src/playbooks/load.js';
 
-/** The part of a demo's options that can be wrong together. */
+/** The demo options that must be validated together. */
 export interface CheckedOptions {
   readonly subject?: string;
   readonly fault: string;
@@ -16,9 +16,10 @@ export interface CheckedOptions {
 }
 
 /**
- * What can be told before half a minute of work is begun.
+ * Validates the options before the demo spends 30 seconds starting up.
  *
- * @throws MedicError `MEDIC_CHAOS_UNKNOWN_FAULT`, `MEDIC_USAGE`, `MEDIC_SUMMARY_UNWRITABLE`, `MEDIC_CONFIG_*` for a playbook
+ * @throws MedicError `MEDIC_CHAOS_UNKNOWN_FAULT`, `MEDIC_USAGE`, `MEDIC_SUMMARY_UNWRITABLE`, or `MEDIC_CONFIG_*` for an
+ *   invalid playbook.
  */
 export async function checkDemo({ subject, fault: name, target, stores, ...rest }: CheckedOptions): Promise<void> {
   const { fault, type } = await findFault(name, subject);
@@ -48,7 +49,7 @@ function checkTarget(
   throw new MedicError('MEDIC_USAGE', words, 'See `./medic demo --help`.');
 }
 
-/** Opens it for writing, because rights alone do not tell (a full or read-only disk, a folder that is missing). */
+/** Opens the file for writing, because permissions alone do not reveal a full or read-only disk or a missing folder. */
 function checkWritable(file: string): void {
   const existed = existsSync(file);
   try {

@@ -10,8 +10,8 @@ import { openRunOf } from '../client/open-run.js';
 import type { Running } from '../instance/bring-up.js';
 
 /**
- * The server of a demo ends with it, and what is open there would be gone: so each open ticket is archived as it stands, to
- * be read with `show` and `trail`.
+ * Archives each open ticket in its current state, so that it can be read with `show` and `trail`. The demo's server
+ * stops with the demo, so open tickets would otherwise be lost.
  */
 export async function keepOpenTickets({ client, home }: Pick<Running, 'client' | 'home'>): Promise<void> {
   const open = (await readDesks(client)).flatMap(({ desk }) => desk.tickets.map(({ id }) => id));

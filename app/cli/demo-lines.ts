@@ -9,10 +9,10 @@ import { typedCommand } from './typed-command.js';
 import { VERSION } from './version.js';
 import { wrap } from './wrap.js';
 
-/** Prints one line of a verb's own, between those of the story. */
+/** Prints a line of the command's own output between the lines of the timeline. */
 export type Say = (tag: string, text: string, right?: string) => void;
 
-/** Lines in the form of the story, dated now. */
+/** Returns a function that prints lines in the timeline format, stamped with the current time. */
 export const sayOn =
   (screen: Screen): Say =>
   (tag, text, right) =>
@@ -21,7 +21,7 @@ export const sayOn =
 export interface Heading {
   readonly home: string;
   readonly profile: string;
-  /** With the reason for it, if there is one. */
+  /** The reasoner's name, and the reason for choosing it if there is one. */
   readonly reasoner: string;
 }
 
@@ -34,17 +34,20 @@ export function sayHeading({ home, profile, reasoner }: Heading, screen: Screen)
 
 export interface DemoEnd {
   readonly summary: DemoSummary;
-  /** What a person needs to take over; `null` unless the ticket was escalated. */
+  /** The handoff summary, or `null` if the ticket was not escalated. */
   readonly brief: string | null;
   readonly running: Pick<Running, 'home' | 'uiUrl' | 'metricsUrl'>;
-  /** As it was typed. */
+  /** The home directory as the user typed it. */
   readonly home: string;
 }
 
-/** The verdict, the numbers, and where to go on. Links into what ends with the demo are shown only where it stays up. */
+/**
+ * Prints the verdict, the statistics and the next steps. Links to services that stop with the demo are shown only if it
+ * keeps running.
+ */
 export function sayEnd({ summary, brief, running, home }: DemoEnd, screen: Screen): void {
   const say = sayOn(screen);
-  // On a terminal the story has just said the same, and what can be typed.
+  // On a terminal, the timeline has just shown this summary and the available commands.
   if (brief && !screen.isTty) for (const line of brief.split('\n')) say('', line);
   const { ticket } = summary;
   say(ticket ?? 'end', verdict(summary, screen));

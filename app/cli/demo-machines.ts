@@ -11,19 +11,19 @@ import type { Say } from './demo-lines.js';
 import { machinesDir } from './lab-dir.js';
 import { type MachinesWish, machinesOf, startMachines } from './lab-machines.js';
 
-/** What a demo needs of a Medic that runs, whatever lab it cares for. */
+/** The parts of a running Medic that a demo needs, for any kind of lab. */
 export type RunningDemo = Pick<Running, 'home' | 'client' | 'labDir' | 'uiUrl' | 'metricsUrl' | 'stop'>;
 
 export interface DemoOnMachines extends MachinesWish {
   readonly reasoner: WorkerSettings['reasoner'];
-  /** A folder with playbooks of the team. Absent: those that come with Medic. */
+  /** Folder with the team's playbooks. Defaults to the bundled playbooks. */
   readonly playbooks?: string;
   readonly temporalPort?: number;
   readonly uiPort?: number;
   readonly metricsPort?: number;
 }
 
-/** A new cluster on machines, and a Medic that knows of it what its medic.yaml says. */
+/** Starts a new cluster on lab machines, and a Medic instance that knows the cluster only through its medic.yaml. */
 export async function demoOnMachines(type: LabSubjectType, options: DemoOnMachines, say: Say): Promise<RunningDemo> {
   const began = performance.now();
   const labDir = machinesDir(options.home);

@@ -5,24 +5,27 @@ import type { ProofResult } from '../../src/domain/ticket/proof.js';
 import type { TrailEvent } from '../../src/domain/ticket/trail.js';
 import type { TicketStatus } from '../../workflows/contract.js';
 
-/** How it ended, from the injector's side, too. `other`: none of these. */
+/** The outcome of the demo, taking the injector's view into account. `other` means that no expected kind applies. */
 export type DemoEndKind = RightEnd['kind'] | 'other';
 
-/** What `demo --summary FILE` writes. Times are ms since the fault was confirmed, `null` if not reached. */
+/**
+ * The output of `demo --summary FILE`. Times are in ms since the fault was confirmed, or `null` if that stage was not
+ * reached.
+ */
 export interface DemoSummary {
   readonly fault: string;
-  /** `null`: none was filed; then `phase` is `none`. */
+  /** `null` if no ticket was opened, in which case `phase` is `none`. */
   readonly ticket: TicketId | null;
   readonly phase: string;
   readonly end: DemoEndKind;
-  /** It is the end that this fault has to have. */
+  /** True if this is the expected outcome for the fault. */
   readonly right: boolean;
   readonly proof: ProofResult;
   readonly causeGone: boolean | 'unknown';
-  /** From the injector's side, not Medic's. */
+  /** The state of the fault according to the injector, not Medic. */
   readonly faultTruth: Truth;
   readonly detectMs: number | null;
-  /** The last act of a repair that was proven. */
+  /** Time of the last action in a verified repair. */
   readonly repairMs: number | null;
   readonly provenMs: number | null;
   readonly looks: number;
@@ -75,7 +78,7 @@ export function summarise(facts: DemoFacts): DemoSummary {
   };
 }
 
-/** Of a demo in which no ticket was filed. */
+/** Summarises a demo in which no ticket was opened. */
 export const summariseQuiet = ({ fault, rightEnd, faultTruth, profile }: DemoFault): DemoSummary => ({
   ...{ fault, ticket: null, phase: 'none', proof: 'unknown', causeGone: 'unknown', faultTruth },
   end: faultTruth === 'gone' ? 'no-ticket' : 'other',
@@ -83,7 +86,7 @@ export const summariseQuiet = ({ fault, rightEnd, faultTruth, profile }: DemoFau
   ...{ detectMs: null, repairMs: null, provenMs: null, looks: 0, acts: 0, reasoner: 'none', turns: 0, profile },
 });
 
-/** It ended as it had to. */
+/** Checks whether the demo had the expected outcome. */
 export const isWin = ({ right }: DemoSummary): boolean => right;
 
 function endOf({ phase, status, faultTruth }: DemoFacts): DemoEndKind {
@@ -94,12 +97,15 @@ function endOf({ phase, status, faultTruth }: DemoFacts): DemoEndKind {
   return clearedAlone && status.spent.acts === 0 && isGone ? 'self-cleared' : 'other';
 }
 
-/** A hand-over is as good as the cause that leads its board: another one sends its reader the wrong way. */
+/**
+ * Checks for the expected outcome. An escalation counts only if the leading hypothesis is the real cause, because a
+ * wrong one misleads the operator.
+ */
 function isRight(end: DemoEndKind, { rightEnd, status }: DemoFacts): boolean {
   if (end !== rightEnd.kind) return false;
   return rightEnd.kind !== 'escalated' || isBelieved(status.belief, rightEnd.cause);
 }
 
-/** More likely than not, by the word of whoever reasoned. */
+/** Checks whether the reasoner rated this cause as more likely than not. */
 const isBelieved = (belief: TicketStatus['belief'], cause: string): boolean =>
   belief !== null && belief.confidence > 0.5 && (belief.cause === cause || belief.cause.startsWith(`${cause}/`));

@@ -17,16 +17,17 @@ export interface Following {
   readonly client: Client;
   readonly book: TicketBook;
   readonly screen: Screen;
-  /** What times are counted from. */
+  /** The timestamp that relative times are measured from. */
   readonly start: string;
-  /** Nothing of the fault is left. */
+  /** Checks whether the fault is completely gone. */
   readonly isOver: () => Promise<boolean>;
   readonly home: string;
 }
 
 /**
- * Follows the first ticket to its end. One fault may open several, of which one repairs it while the others clear by
- * themselves, and two at once need two: as long as none has repaired all or found its person, the next one is followed, too.
+ * Follows the first ticket to its end, then later ones until a ticket has repaired everything or is waiting for a
+ * person. One fault can open several tickets, of which one repairs it while the others self-clear. Two simultaneous
+ * faults need two tickets.
  */
 export async function followTickets(
   first: TicketId,
@@ -43,7 +44,10 @@ export async function followTickets(
   return followed;
 }
 
-/** Without a terminal nobody is there to answer, so a demo that waits for a person is over. */
+/**
+ * Checks whether the demo must stop waiting. Without a terminal no one can respond, so a ticket that needs a person
+ * ends the demo.
+ */
 const waitsForSomebody = (phase: Phase, { isTty }: Screen): boolean =>
   phase === 'escalated' || (phase === 'awaiting-approval' && !isTty);
 

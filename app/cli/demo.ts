@@ -30,21 +30,21 @@ import type { Screen } from './screen.js';
 
 export interface DemoOptions {
   readonly home: string;
-  /** Kind of service to break. Default: that of the fault. */
+  /** Type of service to break. Defaults to the type that the fault belongs to. */
   readonly subject?: string;
   readonly fault: string;
   readonly target?: string;
   readonly reasoner: WorkerSettings['reasoner'];
   readonly summary?: string;
-  /** A folder of knowledge to begin with. Absent: nothing is known, as of every new lab. */
+  /** Knowledge folder to start with. If omitted, the knowledge base is empty, as in every new lab. */
   readonly knowledge?: string;
   readonly profile: ProfileName;
-  /** Nobody asked for it: a busy machine takes the slower one. */
+  /** True if the profile is the default and not the user's choice. A busy machine then uses the slower profile. */
   readonly isUsualProfile?: boolean;
   readonly stores: number;
-  /** On machines of their own, cared for as hosts of a user are. */
+  /** Runs the nodes on separate lab machines, which Medic manages like a user's hosts. */
   readonly machines?: boolean;
-  /** A folder with playbooks of the team: only with `machines`. */
+  /** Folder with the team's playbooks. Requires `machines`. */
   readonly playbooks?: string;
   readonly pdServer?: string;
   readonly tikvServer?: string;
@@ -54,8 +54,9 @@ export interface DemoOptions {
 }
 
 /**
- * `medic demo`: a fresh lab, one fault, and Medic's whole way with it, live. On a terminal it stays up to explore;
- * without one it ends, with 0 only if the end is the right one for this fault and the injector agrees.
+ * Implements `medic demo`. Starts a fresh lab, injects one fault and shows live how Medic handles it. On a terminal it
+ * keeps running for exploration. Otherwise it exits, with 0 only if the outcome is the expected one and the injector
+ * agrees.
  */
 export async function demo(
   wished: Omit<DemoOptions, 'fault'> & { readonly fault?: string },
@@ -89,7 +90,10 @@ async function firstFault(subject: string = LAB_TYPES[0].name): Promise<string> 
   return first?.name ?? 'none';
 }
 
-/** On a terminal people go on with their tickets, so what is kept is how they stand now. */
+/**
+ * Archives the open tickets and stops the demo. On a terminal, users may have kept working on tickets, so the latest
+ * state is stored.
+ */
 async function end(running: RunningDemo, screen: Screen): Promise<void> {
   const late = new Promise<never>((_, fail) => {
     setTimeout(() => fail(new Error('nothing answered in time')), KEPT_WITHIN_MS).unref();
@@ -128,7 +132,10 @@ async function start(options: DemoOptions, say: Say): Promise<RunningDemo> {
   return running;
 }
 
-/** A minute in `fast`, five in `real`: what is judged, and when, follows the samples. */
+/**
+ * Wait limit, in samples, because health checks follow the sampling interval. This is one minute in `fast` and five in
+ * `real`.
+ */
 const WAITED_SAMPLES = 60;
 
 async function runFault(
@@ -171,7 +178,7 @@ async function runFault(
     ...{ start: confirmedAt, home: options.home },
   });
   const { ticket, phase } = followed;
-  // The lines at the end point into the archive. A ticket that ends writes it last.
+  // The closing lines refer to the archive, which a finishing ticket writes last.
   if (isClosed(phase)) await client.workflow.getHandle(ticketWorkflowId(ticket)).result();
   else await keepOpenTickets(running);
   const status = await book.status(ticket);

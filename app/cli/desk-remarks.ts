@@ -2,7 +2,10 @@ import { maintenanceOf } from '../../src/domain/dispatch/desk.js';
 import type { NamedDesk } from '../client/desk-states.js';
 import { typedCommand } from './typed-command.js';
 
-/** One line for each freeze and each open window: why less is filed or done than one would expect. */
+/**
+ * Returns one line per freeze and per open maintenance window, to explain why there are fewer tickets or actions than
+ * expected.
+ */
 export function deskRemarks(desks: readonly NamedDesk[], home: string): string[] {
   return desks.flatMap(({ subject, desk }) => [
     ...(desk.frozen ? [`${subject} is frozen by ${desk.frozen.by}: ${desk.frozen.reason}`] : []),

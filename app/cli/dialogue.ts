@@ -1,9 +1,9 @@
 import { createInterface } from 'node:readline';
 import type { Screen } from './screen.js';
 
-/** Asks a person. */
+/** Prompts the user for input. */
 export interface Dialogue {
-  /** The line that was typed, without blanks around it; `null`: there will be no answer (Ctrl-D, Ctrl-C). */
+  /** Returns the typed line, trimmed, or `null` if the user cancels with Ctrl-D or Ctrl-C. */
   ask(prompt: string): Promise<string | null>;
 }
 
@@ -12,7 +12,7 @@ export interface DialogueStreams {
   readonly output: NodeJS.WritableStream;
 }
 
-/** On two streams. Between two questions the terminal is nobody's, so that an editor can have it. */
+/** Creates a prompt on two streams. The terminal is released between questions, so that an editor can use it. */
 export function createDialogue({ input, output }: DialogueStreams): Dialogue {
   return {
     ask: (prompt) =>
@@ -29,7 +29,7 @@ export function createDialogue({ input, output }: DialogueStreams): Dialogue {
   };
 }
 
-/** The terminal of this process; `null`: nobody can be asked. */
+/** Returns a prompt on this process's terminal, or `null` if the session is not interactive. */
 export function terminalDialogue(screen: Screen): Dialogue | null {
   const { stdin: input, stdout: output } = process;
   return input.isTTY && screen.isTty ? createDialogue({ input, output }) : null;

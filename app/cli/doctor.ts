@@ -29,14 +29,14 @@ import { typedCommand } from './typed-command.js';
 export interface DoctorOptions {
   readonly home: string;
   readonly config?: string;
-  /** Only files are checked. */
+  /** Checks only files. */
   readonly offline?: boolean;
   readonly json?: boolean;
-  /** Asks a model, for money: the one that is named, or the one that thinks first. */
+  /** Makes a paid test call to the named model, or to the primary model if `true`. */
   readonly model?: string | true;
 }
 
-/** `medic doctor`: what is in order, and what to do about the rest. */
+/** Implements `medic doctor`. Checks the installation and configuration, and suggests fixes. */
 export async function doctor(options: DoctorOptions & EntranceOptions, screen: Screen): Promise<number> {
   const { home, json, model } = options;
   const { policyFile, budgetFile, agentFile, ...files } = contentFiles();
@@ -82,13 +82,13 @@ export async function doctor(options: DoctorOptions & EntranceOptions, screen: S
   return findings.some((f) => f.state === 'fix') ? EXIT.findings : EXIT.ok;
 }
 
-/** Loaded when it is asked for: the SDK of the API takes half a second. */
+/** Imports the model check lazily, because the API's SDK takes half a second to load. */
 async function askModel(home: string, model: string | true): Promise<Finding> {
   const { modelFinding } = await import('./doctor/model.js');
   return modelFinding(home, model === true ? null : model);
 }
 
-/** Only a Medic that starts Temporal itself needs one. */
+/** Describes the Temporal CLI, which is needed only if Medic starts Temporal itself. */
 async function temporalCliWords(): Promise<string> {
   if (process.env.TEMPORAL_CLI_PATH) return (await temporalCli()).path;
   return temporalCli({ fetch: 'never' }).then(
@@ -98,8 +98,8 @@ async function temporalCliWords(): Promise<string> {
 }
 
 /**
- * A medic.yaml with a mistake is a finding; the other checks go on without it. A cluster of the command line takes the place of
- * those that it names.
+ * Loads medic.yaml. An invalid file becomes a finding, and the other checks continue without it. A cluster given on the
+ * command line replaces those in the file.
  */
 async function readMedic(
   options: DoctorOptions & EntranceOptions,
@@ -129,7 +129,7 @@ interface Read {
   readonly warnings?: readonly string[];
 }
 
-/** What is read all the same: it has no effect, or not for long. */
+/** Converts warnings to findings. They concern settings that load but have no effect, or will soon have none. */
 const warned = (name: string, { warnings = [] }: Read): Finding[] => warnings.map((warning) => fix(name, warning));
 
 async function readFile<T extends Read>(
@@ -145,7 +145,7 @@ async function readFile<T extends Read>(
   }
 }
 
-/** Of each subject that has one; that one is missing is told with medic.yaml. */
+/** Checks the policy file of each subject that has one. A missing file is reported by the medic.yaml check. */
 async function policyFindings({ subjects }: MedicConfig, known: KnownNames): Promise<Finding[]> {
   const each = subjects.map(({ name, policy }) =>
     policy === undefined || !existsSync(policy)
@@ -159,7 +159,7 @@ async function policyFindings({ subjects }: MedicConfig, known: KnownNames): Pro
   return (await Promise.all(each)).flat();
 }
 
-/** The playbooks that medic.yaml names, and what their plays need. */
+/** Checks the playbooks that medic.yaml references, and that Ansible is available if their plays need it. */
 async function playbookFindings({ subjects }: MedicConfig): Promise<Finding[]> {
   const own = subjects.filter(({ playbooks }) => playbooks !== undefined);
   return Promise.all(
@@ -178,7 +178,7 @@ async function playbookFindings({ subjects }: MedicConfig): Promise<Finding[]> {
   );
 }
 
-/** The home, or where it would be made. */
+/** Checks that the home directory is writable, or else its nearest existing parent. */
 function writable(home: string): string {
   const folder = resolve(home);
   let existing = folder;
@@ -219,7 +219,7 @@ interface Place {
   readonly taskQueuePrefix: string;
 }
 
-/** The rest is asked only where a worker polls. */
+/** Checks Temporal. The workflows are checked only if a worker is polling. */
 async function temporalFindings(instance: Place): Promise<Finding[]> {
   const reached = await check('temporal', () => reachTemporal(instance), 'unreachable');
   if (reached.state !== 'ok') return [reached];

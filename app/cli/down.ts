@@ -5,11 +5,11 @@ import { holderOf, readInstance } from '../instance/process/instance.js';
 import { EXIT } from './exit-codes.js';
 import type { Screen } from './screen.js';
 
-/** A worker lets a running step end, which takes half a minute at most. */
+/** Shutdown timeout. A worker lets a running step finish, which takes at most 30 seconds. */
 const ENDED_WITHIN_MS = 60_000;
 const POLL_MS = 100;
 
-/** `medic down`: ends what runs on a home as Ctrl-C would, and waits for it. */
+/** Implements `medic down`. Stops the instance in a home directory as Ctrl-C would, and waits for it to exit. */
 export async function down({ home }: { readonly home: string }, screen: Screen): Promise<number> {
   const holder = holderOf(home);
   if (!holder) {
@@ -30,7 +30,7 @@ export async function down({ home }: { readonly home: string }, screen: Screen):
   return EXIT.ok;
 }
 
-/** Names of its processes; none while it has not come up yet. */
+/** Returns the names of the instance's processes, or an empty list if it is still starting. */
 function partsOf(home: string): string[] {
   try {
     return Object.keys(readInstance({ home }).processes);
@@ -45,7 +45,7 @@ function askToEnd(pid: number, who: string): void {
     process.kill(pid, 'SIGTERM');
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    // Gone meanwhile: that is what was wanted.
+    // The process has already exited.
     if (code === 'ESRCH') return;
     throw new MedicError('MEDIC_INSTANCE_RUNNING', `${who} is not yours to end (${code})`, 'Ask whoever started it.');
   }

@@ -5,16 +5,16 @@ import { join } from 'node:path';
 import { MedicError } from '../../src/domain/errors.js';
 
 export interface Editing {
-  /** Its ending tells the editor what it is. */
+  /** File name. Its extension tells the editor the file type. */
   readonly name: string;
   readonly text: string;
   readonly env: Readonly<Record<string, string | undefined>>;
 }
 
 /**
- * Lets a person change a text in VISUAL or EDITOR (else `vi`), which gets the terminal meanwhile.
+ * Opens the text in VISUAL, EDITOR or `vi`, which takes over the terminal until it exits.
  *
- * @throws MedicError `MEDIC_EDITOR_FAILED` when it ends otherwise than with 0
+ * @throws MedicError `MEDIC_EDITOR_FAILED` if the editor does not exit with 0.
  */
 export async function editText({ name, text, env }: Editing): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'medic-'));
@@ -28,7 +28,7 @@ export async function editText({ name, text, env }: Editing): Promise<string> {
   }
 }
 
-/** Through the shell, as git does: the variable may hold options. */
+/** Runs the editor through the shell, as Git does, because the variable may include options. */
 function runEditor(editor: string, file: string): Promise<void> {
   return new Promise((resolve, reject) => {
     const child = spawn('sh', ['-c', `${editor} "$@"`, 'sh', file], { stdio: 'inherit' });

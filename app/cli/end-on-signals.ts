@@ -2,9 +2,9 @@ import { installSignalHandlers } from '../instance/process/signals.js';
 import type { Screen } from './screen.js';
 
 /**
- * Ends everything at the first Ctrl-C, TERM or HUP, and says so.
+ * Shuts everything down on the first Ctrl-C, SIGTERM or SIGHUP, and prints a notice.
  *
- * @param stop - `null` while things are still starting: they then end by themselves, because their parent is gone
+ * @param stop - Returns `null` during start-up. The child processes then exit on their own once their parent is gone.
  */
 export function endOnSignals(screen: Screen, stop: () => Promise<void> | null): { readonly ignore: () => void } {
   const ignore = installSignalHandlers({

@@ -6,7 +6,7 @@ import type { SubjectType } from '../../src/subject/type.js';
 import { SUBJECT_TYPES, typeNamed } from '../../subjects/registry.js';
 import type { FleetSubject } from '../config/subject.js';
 
-/** Files of TLS, and whatever entrances the types of subjects have: `pd`, `tiupCluster`. */
+/** TLS files, plus the connection options that each subject type defines, such as `pd` and `tiupCluster`. */
 export interface EntranceOptions {
   readonly ca?: string;
   readonly cert?: string;
@@ -15,13 +15,16 @@ export interface EntranceOptions {
   readonly [entrance: string]: unknown;
 }
 
-/** A service as the command line names it. */
+/** A service as specified on the command line. */
 export interface Entered {
   readonly type: SubjectType;
   readonly flags: EntranceFlags;
 }
 
-/** What `observe` and `doctor` can begin from; `init` can begin from everything. */
+/**
+ * Returns the connection options that a command accepts. `init` accepts all of them, and `observe` and `doctor` a
+ * subset.
+ */
 export const entrancesOf = (verb: 'observe' | 'init' | 'doctor') =>
   SUBJECT_TYPES.flatMap((type) =>
     (type.entrances ?? [])
@@ -29,7 +32,9 @@ export const entrancesOf = (verb: 'observe' | 'init' | 'doctor') =>
       .map((entrance) => ({ type, ...entrance })),
   );
 
-/** The one entrance that was given; `null`: none was. Throws `MEDIC_USAGE` for several. */
+/**
+ * Returns the connection option that was given, or `null` if there is none. Throws `MEDIC_USAGE` if there are several.
+ */
 export function enteredBy(verb: Parameters<typeof entrancesOf>[0], options: EntranceOptions): Entered | null {
   const all = entrancesOf(verb);
   const [given, another] = all.filter(({ flag }) => options[optionOf(flag)] !== undefined);
@@ -50,7 +55,7 @@ export function enteredBy(verb: Parameters<typeof entrancesOf>[0], options: Entr
   };
 }
 
-/** As {@link enteredBy}, for a verb that needs one. */
+/** Like {@link enteredBy}, for a command that requires a connection option. */
 export function needEntrance(verb: Parameters<typeof entrancesOf>[0], options: EntranceOptions): Entered {
   const entered = enteredBy(verb, options);
   if (!entered) throw oneOf(verb);
@@ -66,10 +71,12 @@ function oneOf(verb: Parameters<typeof entrancesOf>[0]): MedicError {
   );
 }
 
-/** As commander names what it has parsed: `tiupCluster`. */
+/** Converts a flag to Commander's property name, such as `tiupCluster`. */
 const optionOf = (flag: string): string => flag.replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
 
-/** The subject that an entrance describes, checked as if it stood in medic.yaml. Throws `MEDIC_USAGE`. */
+/**
+ * Builds the subject that a connection option describes, validated as if it were in medic.yaml. Throws `MEDIC_USAGE`.
+ */
 export async function enteredSubject(
   name: string,
   { type, flags }: Entered,
@@ -83,12 +90,15 @@ export async function enteredSubject(
   return parsed;
 }
 
-/** Of a type that stands in medic.yaml or on the command line, which therefore has one. */
+/**
+ * Returns the onboarding support of a subject type. Every type that can appear in medic.yaml or on the command line has
+ * it.
+ */
 export async function onboardingOf(type: string): Promise<Onboarding<SubjectSettings>> {
   const onboarding = await typeNamed(type).onboarding?.();
   if (!onboarding) throw new Error(`${type} cannot be met`);
   return onboarding;
 }
 
-/** What meeting a service takes of this process. */
+/** Returns the dependencies from this process that are needed to connect to a service. */
 export const meetDeps = (): MeetDeps => ({ env: process.env, now: Date.now });

@@ -18,13 +18,16 @@ import { VERSION } from './version.js';
 
 export interface PlanOptions {
   readonly home: string;
-  /** A medic.yaml: labs are to be like a service in it. */
+  /** Path of a medic.yaml with the service that the labs should be modelled on. */
   readonly like?: string;
-  /** Which one, where it has several. */
+  /** The service to use, if that file has several. */
   readonly subject?: string;
 }
 
-/** Reads a campaign, and whatever it depends on, before anything is begun. Throws `MEDIC_CONFIG_*`, `MEDIC_EVAL_*`, `MEDIC_MODEL_*`. */
+/**
+ * Reads and validates a campaign and its dependencies before anything starts. Throws `MEDIC_CONFIG_*`, `MEDIC_EVAL_*`
+ * or `MEDIC_MODEL_*`.
+ */
 export async function beginCampaign(
   file: string,
   { home, like, subject }: PlanOptions,
@@ -53,7 +56,9 @@ export async function knownFaults(): Promise<ReadonlyMap<string, KnownFaults>> {
   return new Map(await Promise.all(known));
 }
 
-/** With their whole paths, once they are known to run: it may be resumed from any folder. */
+/**
+ * Checks that the campaign's programs run, and makes their paths absolute so that it can be resumed from any folder.
+ */
 async function withPrograms(campaign: Campaign, folder: string): Promise<Campaign> {
   if (campaign.lab === 'local') return campaign;
   const machines = await (await labTypeNamed(campaign.subject).lab()).machines?.();
@@ -66,14 +71,14 @@ async function withPrograms(campaign: Campaign, folder: string): Promise<Campaig
   return { ...campaign, programs };
 }
 
-/** Its text, once it is known to be a prompt. */
+/** Validates a prompt file and returns its text. */
 async function readPrompt(file: string): Promise<string> {
   const { agentFile: agent } = await contentWith(file);
   await (agent === undefined ? loadPrompt : loadAgent)(file);
   return (await readConfigText(agentFile(file))).text;
 }
 
-/** What would make trials say nothing. Throws `MEDIC_MODEL_*`, `MEDIC_EVAL_UNKNOWN`. */
+/** Checks for problems that would make trials invalid. Throws `MEDIC_MODEL_*` or `MEDIC_EVAL_UNKNOWN`. */
 export async function checkArms({ arms }: Campaign, home: string): Promise<void> {
   for (const { operator, model, answersOf } of arms) {
     if (operator === 'claude')

@@ -43,7 +43,9 @@ export async function evalStatus(
   return EXIT.ok;
 }
 
-/** How long the rest takes, by how long the trials took so far; `null`: none has told that yet. */
+/**
+ * Estimates the remaining time from the durations of the trials so far. Returns `null` if no trial has a duration yet.
+ */
 function restMs({ campaign, trials, records }: CampaignFiles): number | null {
   const ended = records();
   const took = ended.flatMap((record) => (record.kind === 'judged' ? [record.wholeMs] : []));
@@ -52,7 +54,7 @@ function restMs({ campaign, trials, records }: CampaignFiles): number | null {
   return Math.round((trials.length - ended.length) * eachMs);
 }
 
-/** `3 left, about 4 m`; empty when none is left. */
+/** Describes the remaining trials, such as `3 left, about 4 m`. Returns an empty string if none remain. */
 export function restWords(files: CampaignFiles): string {
   const left = files.trials.length - files.records().length;
   const ms = restMs(files);
@@ -82,7 +84,10 @@ const scoreWords = ({ wins, of, interval }: Score): string =>
 
 const intervalWords = ({ low, high }: Interval): string => `${Math.round(100 * low)} to ${Math.round(100 * high)} %`;
 
-/** JSON and CSV stay in the campaign's folder: beside `out` they might replace files of the user. */
+/**
+ * Writes the report. The JSON and CSV files stay in the campaign's folder, because next to `out` they could overwrite
+ * the user's files.
+ */
 export async function writeReport(files: CampaignFiles, home: string, out?: string): Promise<string> {
   const stem = join(evalHome(home), files.campaign.name, 'report');
   const file = out ?? `${stem}.html`;
@@ -108,7 +113,7 @@ export async function evalReport(
   return EXIT.ok;
 }
 
-/** `medic eval export NAME [--csv]`: everything that was measured, to stdout. */
+/** Implements `medic eval export NAME [--csv]`. Writes all measurements to stdout. */
 export async function exportEval(
   name: string,
   { home, csv }: EvalOptions & { readonly csv?: boolean },
@@ -120,7 +125,7 @@ export async function exportEval(
   return EXIT.ok;
 }
 
-/** `medic eval import FILE`: one that was exported, to be read, compared or gone on with here. */
+/** Implements `medic eval import FILE`. Imports an exported campaign so that it can be read, compared or resumed. */
 export async function importEval(file: string, { home }: EvalOptions, screen: Screen): Promise<number> {
   const { campaign, conditions, prompts, trials } = await readExported(file);
   const files = createCampaign(home, campaign, { conditions, prompts });
@@ -129,7 +134,7 @@ export async function importEval(file: string, { home }: EvalOptions, screen: Sc
   return EXIT.ok;
 }
 
-/** `medic eval compare BEFORE AFTER [--fail-if worse]`: exit 3 when the gate shuts. */
+/** Implements `medic eval compare BEFORE AFTER [--fail-if worse]`. Exits with 3 if the `--fail-if` condition is met. */
 export async function compareEvals(
   before: string,
   after: string,

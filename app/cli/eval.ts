@@ -12,11 +12,11 @@ import { EXIT } from './exit-codes.js';
 import type { Screen } from './screen.js';
 import { typedCommand } from './typed-command.js';
 
-/** `medic eval run FILE [--like medic.yaml]`: plans a campaign and runs it to its end. */
+/** Implements `medic eval run FILE [--like medic.yaml]`. Plans a campaign and runs it to completion. */
 export const runEval = async (file: string, options: PlanOptions, screen: Screen): Promise<number> =>
   carryOn(await beginCampaign(file, options, screen), options.home, screen);
 
-/** `medic eval resume NAME [--void]`: goes on with it where it was. */
+/** Implements `medic eval resume NAME [--void]`. Continues a campaign from where it stopped. */
 export async function resumeEval(
   name: string,
   { home, void: withVoids }: Pick<PlanOptions, 'home'> & { readonly void?: boolean },

@@ -1,6 +1,9 @@
 import type { ErrorCode } from '../../src/domain/errors.js';
 
-/** Exit codes of every verb; `docs/cli.md` lists them. A signal ends with 128 and its number: 130 for Ctrl-C. */
+/**
+ * Exit codes of all commands, as listed in `docs/cli.md`. A signal exits with 128 plus its number, such as 130 for
+ * Ctrl-C.
+ */
 export const EXIT = {
   ok: 0,
   failure: 1,
@@ -9,7 +12,7 @@ export const EXIT = {
   connection: 4,
   denied: 5,
   notRemediated: 6,
-  /** A person is waited for. */
+  /** Waiting for a person. */
   pending: 8,
 } as const;
 
@@ -30,6 +33,6 @@ const BY_CODE: Partial<Record<ErrorCode, number>> = {
   MEDIC_DECIDE_EXPIRED: EXIT.denied,
 };
 
-/** The exit code for an error that a person meets. */
+/** Returns the exit code for a user-facing error. */
 export const exitCodeOf = (code: ErrorCode): number =>
   BY_CODE[code] ?? (code.startsWith('MEDIC_POLICY_') ? EXIT.denied : EXIT.failure);

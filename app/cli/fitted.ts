@@ -3,12 +3,15 @@ import { beginning, MARGIN, textWidth } from './paragraph.js';
 import type { Screen } from './screen.js';
 import { wrap } from './wrap.js';
 
-/** Rows that one line may take, from what reads best to what still fits. */
+/** Limits on the rows per line, tried in order from most readable to most compact. */
 const ROWS_A_LINE = [4, 3, 2, 1];
-/** The prompt of the shell comes back below. */
+/** Rows reserved for the shell prompt below the output. */
 const ROWS_LEFT = 2;
 
-/** A heading and named lines beside it, no longer than the terminal: what does not fit ends in `…`. In a pipe all is whole. */
+/**
+ * Lays out a heading and labelled sections to fit the terminal's height. Truncated lines end in `…`. Piped output is
+ * never truncated.
+ */
 export function fitted(
   { head, sections }: { readonly head: string; readonly sections: readonly Section[] },
   screen: Screen,

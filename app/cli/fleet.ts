@@ -24,10 +24,10 @@ export interface FleetUpOptions {
   readonly metricsPort?: number;
 }
 
-/** A silent one takes seconds, and there may be hundreds. */
+/** Maximum number of concurrent first connections. An unresponsive cluster takes seconds, and there may be hundreds. */
 const MET_AT_ONCE = 32;
 
-/** Cares for clusters that Medic did not make, until Ctrl-C. What PD says of each is shown first. */
+/** Monitors and operates existing clusters until Ctrl-C. First prints what PD reports about each. */
 export async function careFor(
   subjects: readonly FleetSubject[],
   { configFile, intake, ...options }: FleetUpOptions & Pick<FleetOptions, 'configFile' | 'intake'>,
@@ -57,7 +57,10 @@ export async function careFor(
   return new Promise<never>(() => {});
 }
 
-/** A service that cannot be read is said and watched all the same: that is what Medic is for. */
+/**
+ * Describes a cluster in one line. An unreadable service is reported and still monitored, because outages are what
+ * Medic is for.
+ */
 async function clusterWords(subject: FleetSubject): Promise<string> {
   const met = await (await onboardingOf(subject.type)).meet(subject, meetDeps());
   const how = `autonomy ${subject.autonomy}${subject.autonomy === 'observe' ? ': proposals only, nothing runs' : ''}`;

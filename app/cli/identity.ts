@@ -11,16 +11,16 @@ import { speaker } from './speaker.js';
 
 export interface IdentityOptions {
   readonly file?: string;
-  /** Its roles are those that the line can name. */
+  /** Path of the medic.yaml whose roles are suggested in the printed line. */
   readonly config?: string;
   readonly json?: boolean;
 }
 
-/** The file that was asked for, or the usual one. */
+/** Returns the path of the specified identity file, or of the default one. */
 export const identityPath = (asked: string | undefined): string =>
   resolve(asked ?? usualIdentityFile(process.env, userHome()));
 
-/** `medic identity create`: a key pair, and the line for medic.yaml. */
+/** Implements `medic identity create`. Generates a key pair and prints the line to add to medic.yaml. */
 export async function newIdentity(
   { name: asked, ...options }: IdentityOptions & { readonly name?: string },
   screen: Screen,
@@ -36,7 +36,7 @@ export async function newIdentity(
   return EXIT.ok;
 }
 
-/** `medic identity show`: the same line again. */
+/** Implements `medic identity show`. Prints the medic.yaml line for an existing identity. */
 export async function showIdentity(options: IdentityOptions, screen: Screen): Promise<number> {
   const path = identityPath(options.file);
   await printIdentity(await identityAt(path), { path, ...options }, screen);
@@ -49,7 +49,7 @@ async function identityAt(path: string): Promise<Identity> {
   return identity;
 }
 
-/** The private key stays in its file. */
+/** Prints the public part of an identity. The private key is never printed. */
 async function printIdentity(
   { name, publicKey }: Identity,
   { path, json, config }: IdentityOptions & { readonly path: string },
@@ -68,7 +68,7 @@ async function printIdentity(
     );
 }
 
-/** Of a file with a mistake none are known; the key is made all the same. */
+/** Returns the roles in medic.yaml. An invalid file yields none, so that the key can still be created. */
 const rolesIn = (file: string | null): Promise<string[]> =>
   loadMedic(file).then(
     ({ authority }) => Object.keys(authority.roles),
@@ -81,7 +81,7 @@ function repositoryOf(path: string): string | null {
   return folder === path ? null : repositoryOf(folder);
 }
 
-/** Who signs an answer; `null`: nobody does, as there is no key in the usual place. */
+/** Returns the identity to sign with, or `null` if none was specified and there is no key in the default location. */
 export async function signer(asked: string | undefined): Promise<Identity | null> {
   return asked === undefined ? readIdentity(identityPath(undefined)) : identityAt(identityPath(asked));
 }

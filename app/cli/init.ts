@@ -21,17 +21,17 @@ import type { Screen } from './screen.js';
 import { typedCommand } from './typed-command.js';
 
 export interface InitOptions {
-  /** Absent: as whoever deployed it calls it, or as its type. */
+  /** Defaults to the name of the deployment, or else to the subject type. */
   readonly subject?: string;
   readonly out: string;
 }
 
 /**
- * `medic init`: a first, commented medic.yaml that observes one subject. It is read back before it is written; an existing file is
- * never touched.
+ * Implements `medic init`. Writes a commented starter medic.yaml that observes one subject. The text is validated
+ * before it is written, and an existing file is never overwritten.
  *
- * @throws MedicError `MEDIC_USAGE`, `MEDIC_INIT_EXISTS`, `MEDIC_PD_UNREADABLE`, `MEDIC_TIUP_UNKNOWN`, `MEDIC_TLS_UNUSABLE`,
- * `MEDIC_CONFIG_*`
+ * @throws MedicError `MEDIC_USAGE`, `MEDIC_INIT_EXISTS`, `MEDIC_PD_UNREADABLE`, `MEDIC_TIUP_UNKNOWN`,
+ *   `MEDIC_TLS_UNUSABLE`, `MEDIC_CONFIG_*`
  */
 export async function init(options: InitOptions & EntranceOptions, screen: Screen): Promise<number> {
   const entered = needEntrance('init', options);
@@ -52,7 +52,7 @@ export async function init(options: InitOptions & EntranceOptions, screen: Scree
 
 async function sketchOf(entered: Entered): Promise<Sketch> {
   const { type, flags } = entered;
-  // What can be observed as it is named is refused in the words of medic.yaml.
+  // Validate options that `observe` also accepts as a subject, so that errors use the medic.yaml wording.
   const isObservable = entrancesOf('observe').some(({ flag }) => flag === flags.entrance);
   if (isObservable) await enteredSubject(type.name, entered, 'init');
   return (await onboardingOf(type.name)).sketch(flags, meetDeps());

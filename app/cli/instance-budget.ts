@@ -13,7 +13,7 @@ import { contentFiles } from '../config/content.js';
 import { readInstance } from '../instance/process/instance.js';
 import type { Session } from './session.js';
 
-/** The budget of the instance that runs on a home. Throws `MEDIC_INSTANCE_NOT_RUNNING`. */
+/** Returns the budget of the instance running in a home directory. Throws `MEDIC_INSTANCE_NOT_RUNNING`. */
 export const budgetOfHome = (home: string, client: Client): InstanceBudget =>
   createInstanceBudget({
     client,
@@ -23,11 +23,14 @@ export const budgetOfHome = (home: string, client: Client): InstanceBudget =>
     now: Date.now,
   });
 
-/** The budget of a home by its journal alone; `null`: the journal is empty. */
+/** Reads a home directory's budget from its journal alone. Returns `null` if the journal is empty. */
 export const journalOfHome = (home: string): Promise<BudgetView | null> =>
   viewOfJournal({ home: resolve(home), budgetFile: contentFiles().budgetFile, now: Date.now });
 
-/** Of the instance that runs on the home; without one, by what the home's journal says was spent. Throws `MEDIC_BUDGET_UNREACHABLE`. */
+/**
+ * Returns the budget of the running instance. If none is running, uses the spending recorded in the home directory's
+ * journal. Throws `MEDIC_BUDGET_UNREACHABLE`.
+ */
 export function budgetOfSession({ client, isSilent, why }: Session, home: string): BudgetPort {
   if (client !== null) return budgetOfHome(home, client).port;
   if (isSilent) throw new MedicError('MEDIC_BUDGET_UNREACHABLE', `the budget of ${home} does not answer: ${why}`);

@@ -16,14 +16,14 @@ import { printJson, type Screen } from './screen.js';
 export interface PublishOptions extends KnowledgeOptions {
   readonly to: 'markdown' | 'git' | 'confluence';
   readonly by: string;
-  /** Of `markdown`. */
+  /** Output file for `markdown`. */
   readonly file?: string;
-  /** Of `git`. */
+  /** Branch for `git`. */
   readonly branch?: string;
   readonly replace?: boolean;
 }
 
-/** `medic knowledge publish NAME --to PLACE`: the only way in which anything is published. */
+/** Implements `medic knowledge publish NAME --to PLACE`. This is the only way that anything gets published. */
 export async function publishKnowledge(name: string, options: PublishOptions, screen: Screen): Promise<number> {
   const { folder, knowledge } = await openKnowledge(options);
   const document = documentNamed((await knowledge.read()).documents, name);
@@ -34,7 +34,7 @@ export async function publishKnowledge(name: string, options: PublishOptions, sc
   return EXIT.ok;
 }
 
-/** Nothing that says why without evidence leaves the house. */
+/** Refuses to publish a document that claims a cause without evidence. */
 function refuseUnfounded(document: KnowledgeDocument): void {
   const claims = claimsWithout(document);
   if (claims.length === 0) return;

@@ -24,13 +24,16 @@ export interface KnowledgeOptions {
   readonly json?: boolean;
 }
 
-/** The folder of this installation, and what is in it. */
+/** This installation's knowledge folder and its contents. */
 export interface OpenKnowledge {
   readonly folder: string;
   readonly knowledge: KnowledgeBase;
 }
 
-/** That of medic.yaml; without one that of `up`, or of the last demo if only that has one. */
+/**
+ * Opens the knowledge folder set in medic.yaml. Defaults to the folder of `up`, or to that of the last demo if only the
+ * demo has one.
+ */
 export async function openKnowledge({ home, config }: KnowledgeOptions): Promise<OpenKnowledge> {
   const file = configFile(config);
   const [ofUp, ofDemo] = [join(resolve(home), 'knowledge'), join(resolve(home), 'demo', 'knowledge')];
@@ -96,7 +99,7 @@ async function copyInto({ folder }: OpenKnowledge, path: string) {
   return { file, note: 'it is found from now on', findings: reviewOf(readDocument(basename(path), text)) };
 }
 
-/** `medic knowledge check [NAME]`: exit 3 where something is to be mended. */
+/** Implements `medic knowledge check [NAME]`. Exits with 3 if anything needs fixing. */
 export async function checkKnowledge(
   name: string | undefined,
   options: KnowledgeOptions,
@@ -134,7 +137,7 @@ export async function forgetKnowledge(
   return EXIT.ok;
 }
 
-/** By its whole name or the last part of it. Throws `MEDIC_KNOWLEDGE_UNKNOWN`. */
+/** Finds a document by its full name or its last path segment. Throws `MEDIC_KNOWLEDGE_UNKNOWN`. */
 export function documentNamed(documents: readonly KnowledgeDocument[], name: string): KnowledgeDocument {
   const wanted = name.replace(/\.(md|markdown|txt)$/i, '');
   const found = documents.filter((one) => one.name === wanted || one.name.endsWith(`/${wanted}`));

@@ -2,7 +2,9 @@ import { join, resolve } from 'node:path';
 import { MedicError } from '../../src/domain/errors.js';
 import { readInstance } from '../instance/process/instance.js';
 
-/** The lab of a home: that of its running instance, else the one that `medic lab up` makes there. */
+/**
+ * Returns the lab directory of the running instance, or else the one that `medic lab up` creates in the home directory.
+ */
 export function labDirOf(home: string): string {
   try {
     return readInstance({ home }).labDir ?? standaloneLabDir(home);
@@ -12,7 +14,7 @@ export function labDirOf(home: string): string {
   }
 }
 
-/** The machines of a home, beside its lab of processes. */
+/** Returns the directory for lab machines, next to the process-based lab in the home directory. */
 export const machinesDir = (home: string): string => join(resolve(home), 'machines');
 
 export const standaloneLabDir = (home: string): string => join(resolve(home), 'lab');

@@ -6,21 +6,24 @@ import { EXIT } from './exit-codes.js';
 import { machinesDir } from './lab-dir.js';
 import type { Screen } from './screen.js';
 
-/** As the command line says it. */
+/** Lab machine options from the command line. */
 export interface MachinesWish extends Pick<MachinesOptions, 'stores' | 'shape' | 'profile'> {
   readonly home: string;
   readonly pdServer?: string;
   readonly tikvServer?: string;
 }
 
-/** @throws MedicError `MEDIC_USAGE` for a kind of service that has no lab of machines */
+/** @throws MedicError `MEDIC_USAGE` if the service type has no machine-based lab. */
 export async function machinesOf(type: LabSubjectType): Promise<MachinesType> {
   const machines = await (await type.lab()).machines?.();
   if (!machines) throw new MedicError('MEDIC_USAGE', `there is no lab of machines for ${type.title}`);
   return machines;
 }
 
-/** A new cluster on machines. `missing`: it runs, and is not healthy for so long. */
+/**
+ * Starts a new cluster on lab machines. If the cluster runs but is not healthy by the deadline, `missing` lists the
+ * unmet conditions.
+ */
 export async function startMachines(
   type: LabSubjectType,
   { home, stores, shape, profile, pdServer, tikvServer }: MachinesWish,

@@ -10,7 +10,7 @@ import { printTable } from './table.js';
 
 const HEALTHY_WITHIN_MS = 45_000;
 
-/** `medic lab up`: a lab of its own that stays until `lab down`. */
+/** Implements `medic lab up`. Starts a standalone lab that runs until `lab down`. */
 export async function labUp(
   options: { readonly home: string; readonly type: string; readonly stores: number; readonly profile: ProfileName },
   screen: Screen,
@@ -33,14 +33,14 @@ export async function labUp(
 
 export interface LabDownOptions {
   readonly home: string;
-  /** Also the lab that a running Medic cares for. */
+  /** Stops the lab even if a running Medic is monitoring it. */
   readonly force?: boolean;
 }
 
 /**
- * `medic lab down`: its data stays.
+ * Implements `medic lab down`. The lab's data is kept.
  *
- * @throws MedicError `MEDIC_LAB_IN_USE` for the lab of a running Medic, unless forced
+ * @throws MedicError `MEDIC_LAB_IN_USE` if a running Medic uses the lab, unless forced.
  */
 export async function labDown({ home, force }: LabDownOptions, screen: Screen): Promise<number> {
   const dir = standaloneLabDir(home);

@@ -2,7 +2,7 @@ import { runCommandLine } from './command-line.js';
 import { forgetEmpty } from './empty-variables.js';
 import { createScreen } from './screen.js';
 
-// `medic trail 1 | head` closes the pipe early; that is no failure.
+// `medic trail 1 | head` closes the pipe early, which is not a failure.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => process.exit(error.code === 'EPIPE' ? 0 : 1));
 
 forgetEmpty(process.env);

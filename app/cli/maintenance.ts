@@ -68,7 +68,10 @@ export const endMaintenance = (id: string, options: Common, screen: Screen): Pro
     return EXIT.ok;
   });
 
-/** Signed for this very window. Of one that is not open the desk says so. */
+/**
+ * Builds a request to end a maintenance window, signed for that specific window. The dispatcher rejects it if the
+ * window is not open.
+ */
 async function endAs({ client }: LiveSession, id: string, options: Common): Promise<WindowEnd> {
   const { subject } = options;
   const desk = await client.workflow
@@ -91,7 +94,10 @@ const tellDesk = <T>(
     .catch(throwRefusal)
     .catch(throwUnknownSubject(subject));
 
-/** `medic maintenance list`: windows that are open, then those that are over, with what they recorded, and freezes. */
+/**
+ * Implements `medic maintenance list`. Lists open windows, then past ones, with the violations they recorded, and then
+ * freezes.
+ */
 export const listMaintenance = (
   { home, json }: { readonly home: string; readonly json?: boolean },
   screen: Screen,
@@ -108,7 +114,7 @@ export const listMaintenance = (
     return EXIT.ok;
   });
 
-/** The table of `medic maintenance list` at a time in ms, and below it what was recorded. */
+/** Prints the table for `medic maintenance list`, including the recorded violations. `now` is in epoch ms. */
 export function printWindows(
   desks: readonly NamedDesk[],
   { screen, now }: { readonly screen: Screen; readonly now: number },
@@ -132,7 +138,7 @@ export function printWindows(
   printTable(screen, { heads, rows, cut: ['REASON'] });
 }
 
-/** The present one first. */
+/** Returns the freezes, the current one first. */
 const freezesOf = ({ frozen, pastFreezes = [] }: DeskState): readonly (Freeze & Partial<PastFreeze>)[] => [
   ...(frozen ? [frozen] : []),
   ...[...pastFreezes].reverse(),

@@ -9,12 +9,12 @@ export interface McpOptions {
   readonly config?: string;
 }
 
-/** `medic mcp`: serves people's own assistants on stdin and stdout, until whoever started it closes them. */
+/** Implements `medic mcp`. Serves users' AI assistants over stdin and stdout until the client closes the streams. */
 export async function mcp({ home, config }: McpOptions, screen: Screen): Promise<number> {
   const server = createMcpServer({ home, configFile: configFile(config), warn: screen.err });
   const closed = new Promise<void>((resolve) => {
     server.server.onclose = resolve;
-    // The transport does not notice that nobody writes any more.
+    // The transport does not detect the end of stdin.
     process.stdin.once('end', () => void server.close());
   });
   await server.connect(new StdioServerTransport());

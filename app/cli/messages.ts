@@ -52,14 +52,14 @@ const send = (
     return EXIT.ok;
   });
 
-/** What was on the card that a person answers. */
+/** The proposal and approval facts that the user saw on the card. */
 export interface Seen {
   readonly proposal: { readonly id: Decision['proposal'] };
   readonly basisHash: string;
 }
 
 /**
- * The pending proposal, if it is still the one that was seen.
+ * Returns the pending proposal if it is still the one that the user saw.
  *
  * @throws MedicError `MEDIC_DECIDE_NOTHING_PENDING`, `MEDIC_DECIDE_STALE`
  */
@@ -79,7 +79,10 @@ export async function pendingOf(
   );
 }
 
-/** `medic approve T --reason` and `medic deny T --reason`: answers the pending proposal, as seen or as it is now. */
+/**
+ * Implements `medic approve T --reason` and `medic deny T --reason`. Responds to the proposal in `seen`, or else to the
+ * one that is currently pending.
+ */
 export const decide = (
   answer: 'approve' | 'deny',
   text: string,
@@ -95,7 +98,7 @@ export const decide = (
     return EXIT.ok;
   });
 
-/** For somebody else to hand in, who can change nothing of it. */
+/** Prints a signed decision, which a third party can submit but not alter. */
 function printSigned(decision: Decision, screen: Screen): number {
   if (decision.signature === undefined)
     throw new MedicError('MEDIC_DECIDE_UNSIGNED', 'only a signed answer can be handed in by somebody else');
@@ -103,14 +106,14 @@ function printSigned(decision: Decision, screen: Screen): number {
   return EXIT.ok;
 }
 
-/** What the ticket says to an answer. Throws what it refuses, as `MEDIC_DECIDE_*`. */
+/** Sends a decision and returns the ticket's reply. Throws `MEDIC_DECIDE_*` if the ticket rejects it. */
 export const sendDecision = ({ client }: LiveSession, id: TicketId, decision: Decision): Promise<string> =>
   client.workflow
     .getHandle(ticketWorkflowId(id))
     .executeUpdate<string, [Decision]>(MESSAGES.decide, { args: [decision] })
     .catch(throwRefusal);
 
-/** `medic freeze --reason`: nothing acts on the subject while it is frozen. */
+/** Implements `medic freeze --reason`. No actions run on the subject while it is frozen. */
 export const freeze = (
   { home, subject, by, reason }: Common & { readonly subject: string; readonly reason: string },
   screen: Screen,
@@ -124,7 +127,7 @@ export const freeze = (
     return EXIT.ok;
   });
 
-/** `medic unfreeze`: it may be acted on again. Of a subject that is not frozen that is so already. */
+/** Implements `medic unfreeze`. Allows actions on the subject again. Succeeds if the subject is not frozen. */
 export const unfreeze = (
   { home, subject, ...options }: Common & SpeakerOptions & { readonly subject: string },
   screen: Screen,

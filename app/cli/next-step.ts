@@ -4,7 +4,10 @@ import { verbNamed } from './verb-named.js';
 
 const TYPED = /`\.\/medic ([^`]+)`/g;
 
-/** The next step of an error, its commands as they have to be typed for the home and the medic.yaml of the verb that failed. */
+/**
+ * Rewrites the commands in an error's next step to use the same home directory and medic.yaml as the command that
+ * failed.
+ */
 export function nextStep(
   next: string,
   { program, verb }: { readonly program: Command; readonly verb: Command },

@@ -26,7 +26,7 @@ interface Tested {
 
 const WITHIN_MS = 10_000;
 
-/** `medic notify test`: sends one notification to each target of medic.yaml, and says what it answered. */
+/** Implements `medic notify test`. Sends one notification to each target in medic.yaml and prints the responses. */
 export async function testNotify({ config, json }: NotifyOptions, screen: Screen): Promise<number> {
   const { notify } = await loadMedic(configFile(config));
   const tested = await Promise.all(notify.map(test));
@@ -59,7 +59,7 @@ async function answerOf(target: NotifyTarget): Promise<Pick<Tested, 'state' | 's
   }
 }
 
-/** As the end of a ticket, so that no alert stays open at PagerDuty. */
+/** Builds the test notification as a ticket closure, so that it leaves no open alert in PagerDuty. */
 const testOf = (now: number): Notification => ({
   event: `test.${randomUUID()}`,
   kind: 'closed',

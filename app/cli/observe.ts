@@ -11,14 +11,14 @@ import { checkReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
 
 export interface ObserveOptions extends FleetUpOptions {
-  /** Absent: as its type. */
+  /** Defaults to the name of the subject type. */
   readonly subject?: string;
   readonly config?: string;
 }
 
 /**
- * `medic observe --pd URL`: watches a service that Medic did not make, with no access to its hosts. Tickets and proposals
- * are made as ever; nothing runs and nothing can be approved.
+ * Implements `medic observe --pd URL`. Monitors an existing service without access to its hosts. Tickets and proposals
+ * are created as usual, but nothing runs and nothing can be approved.
  */
 export async function observe(options: ObserveOptions & EntranceOptions, screen: Screen): Promise<number> {
   const entered = needEntrance('observe', options);
@@ -30,7 +30,10 @@ export async function observe(options: ObserveOptions & EntranceOptions, screen:
   return careFor([subject], { ...options, configFile, intake }, screen);
 }
 
-/** A new address that is not responding is probably mistyped. One that this home has watched before is an outage. */
+/**
+ * Throws if the service is unreadable. A new address that is not responding is probably mistyped, whereas one that was
+ * monitored before has an outage.
+ */
 async function requireReadable(subject: FleetSubject): Promise<void> {
   const onboarding = await onboardingOf(subject.type);
   const met = await onboarding.meet(subject, meetDeps());

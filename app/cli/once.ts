@@ -1,4 +1,4 @@
-/** Makes it when it is first asked for; whoever asks again gets the same. */
+/** Memoises `make`. It runs on the first call, and later calls return the same promise. */
 export function once<T>(make: () => Promise<T>): () => Promise<T> {
   let made: Promise<T> | undefined;
   return () => {

@@ -2,24 +2,27 @@ import type { Instant } from '../../src/domain/ids.js';
 import type { Screen } from './screen.js';
 import { wrap } from './wrap.js';
 
-/** A paragraph for the screen: a tag, and lines beside it. */
+/** A paragraph of output: a tag with lines next to it. */
 export interface ScreenParagraph {
   readonly tag: string;
   readonly lines: readonly string[];
-  /** When it happened: begins each line in a pipe. */
+  /** Time of the event. It prefixes each line in piped output. */
   readonly at: Instant;
-  /** Stands at the right end of the first line on a terminal: `t+3.2`, `9.1 s`. */
+  /** Text that is right-aligned on the first line on a terminal, such as `t+3.2` or `9.1 s`. */
   readonly right?: string;
 }
 
 const TAG_WIDTH = 9;
-/** The text begins here; one space after the tag. */
+/** Indentation of the text: the tag's width plus one space. */
 export const MARGIN = ' '.repeat(TAG_WIDTH + 1);
 const RIGHT_WIDTH = 8;
-/** Longer lines are hard to follow, and what stands at the right end is lost. */
+/** Maximum line width. Longer lines are hard to follow, and right-aligned text gets overlooked. */
 const WIDEST = 120;
 
-/** On a terminal wrapped to its width; in a pipe whole lines, each with its ISO time, without anything at the right. */
+/**
+ * Prints a paragraph, wrapped to the terminal's width. In a pipe, prints unwrapped lines with an ISO timestamp and no
+ * right-aligned text.
+ */
 export function printParagraph(screen: Screen, { tag, lines, at, right = '' }: ScreenParagraph): void {
   lines.forEach((line, i) => {
     const label = i === 0 ? tag : '';
@@ -39,13 +42,13 @@ function printWrapped(
   for (const text of rest) screen.out(MARGIN + text);
 }
 
-/** A line without a tag: whole in a pipe, wrapped to the terminal's width on one. */
+/** Prints a line without a tag, wrapped on a terminal but not in a pipe. */
 export function printLine(screen: Screen, line: string, paint: (text: string) => string = (text) => text): void {
   const lines = screen.isTty ? wrap(line, { first: Math.min(screen.columns, WIDEST) }) : [line];
   for (const text of lines) screen.out(paint(text));
 }
 
-/** Lines under a name at the left: whole in a pipe, wrapped beside it on a terminal. */
+/** Prints lines with a label on the left, wrapped on a terminal but not in a pipe. */
 export function printSection(screen: Screen, name: string, lines: readonly string[]): void {
   lines
     .flatMap((line) => (screen.isTty ? wrap(line, { first: textWidth(screen) }) : [line]))
@@ -54,13 +57,13 @@ export function printSection(screen: Screen, name: string, lines: readonly strin
     });
 }
 
-/** Columns beside the tag. */
+/** Returns the number of columns available for text next to the tag. */
 export const textWidth = ({ columns }: Screen): number => Math.min(columns, WIDEST) - MARGIN.length;
 
-/** What a line of a paragraph begins with. */
+/** Returns the padded tag that starts a line of a paragraph. */
 export const beginning = (tag: string): string => `${tag.padEnd(TAG_WIDTH)} `;
 
-/** The text of a line up to its right end; `used` columns of it stand there already. */
+/** Returns the rest of a line, including its right-aligned text. `used` is the number of columns already written. */
 export function ending(
   screen: Screen,
   { text, right, used }: { readonly text: string; readonly right: string; readonly used: number },

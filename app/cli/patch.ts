@@ -5,7 +5,7 @@ import type { Screen } from './screen.js';
 import { withSession } from './session.js';
 import { typedCommand, typedWord } from './typed-command.js';
 
-/** `medic patch T [FILE]`: the patch that waits for people as a file, and what they do with it. */
+/** Implements `medic patch T [FILE]`. Saves the pending patch to a file and prints how to apply it. */
 export const savePatch = (
   text: string,
   file: string | undefined,

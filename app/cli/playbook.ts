@@ -76,7 +76,7 @@ const wordsOfStep = ({ check, run, play, action, describe }: LoadedPlaybook['ste
   return `${describe ?? 'action'}: ${run ?? (play === undefined ? action : `ansible-playbook ${play}`)}`;
 };
 
-/** `medic playbook check [NAME]`: exit 3 where one has a mistake. */
+/** Implements `medic playbook check [NAME]`. Exits with 3 if a playbook has an error. */
 export async function checkPlaybooks(
   name: string | undefined,
   { config, json }: PlaybookOptions,
@@ -138,7 +138,7 @@ async function triedSteps(of: FleetSubject, { name, target, home }: TrialOptions
 
 type TriedStep = Awaited<ReturnType<typeof triedStep>>;
 
-/** What a step would do there now. One that may not run is not tried either. */
+/** Dry-runs a step against the current cluster state. The dry run is skipped if the precondition is not met. */
 async function triedStep(
   open: OpenSubject,
   action: Action<unknown>,
@@ -176,7 +176,7 @@ async function opened(of: FleetSubject, home: string, { err: warn }: Screen) {
 
 const short = (sha256: string): string => sha256.slice(0, 12);
 
-/** Of all subjects of medic.yaml; without one, those that come with Medic. */
+/** Returns the playbooks of all subjects in medic.yaml, or the bundled playbooks if there are no subjects. */
 async function everyPlaybook(config: string | undefined): Promise<readonly LoadedPlaybook[]> {
   const { subjects } = await loadMedic(configFile(config), await knownNames());
   const places =

@@ -15,7 +15,7 @@ interface PolicyOptions {
   readonly json?: boolean;
 }
 
-/** `medic policy explain`: what policy takes a command for, part by part. Nothing runs. */
+/** Implements `medic policy explain`. Shows how policy classifies each part of a command, without running it. */
 export async function explainCommand(
   command: string,
   { host: asked, json, ...where }: PolicyOptions & { readonly host?: string },
@@ -38,7 +38,7 @@ export async function explainCommand(
   return EXIT.ok;
 }
 
-/** `medic policy test`: the cases of a team; exit 3 where one is judged otherwise. */
+/** Implements `medic policy test`. Runs a team's policy test cases and exits with 3 on any mismatch. */
 export async function testPolicy(file: string, { json, ...where }: PolicyOptions, screen: Screen): Promise<number> {
   const cases = await loadPolicyCases(file);
   const rulesOn = await rulesFor(where);
@@ -61,13 +61,13 @@ function mismatchOf({ line, command, expect }: PolicyCase, { host, rules }: Offl
   return expect.includes(seen) ? [] : [{ line, command, expect, class: seen, reason: reasonOf(found) }];
 }
 
-/** That of the part which decides. */
+/** Returns the reason for the part that determines the overall class. */
 function reasonOf({ parts, worst }: Classification): string {
   const part = parts.find((one) => one.class.kind === worst.kind);
   return part ? `${whyOf(part.class)} (${part.text})` : whyOf(worst);
 }
 
-/** What belongs to Medic itself is forbidden, too. */
+/** Returns the displayed name of a class. Commands that touch Medic itself are shown as forbidden. */
 const nameOf = ({ kind }: CommandClass): 'read' | 'mutate' | 'forbidden' => (kind === 'self' ? 'forbidden' : kind);
 
 const MEANS = {

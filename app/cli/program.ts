@@ -19,7 +19,7 @@ import { addWhatIfVerbs } from './commands/whatif.js';
 import { MEDIC } from './typed-command.js';
 import { VERSION } from './version.js';
 
-/** Below the list of verbs: what holds for all of them. */
+/** Help footer with information that applies to all commands. */
 const FOOT = `
 Options of a verb: ${MEDIC} help VERB
 A ticket is \`tikv/42\`, or \`42\` while there is one subject.
@@ -38,13 +38,16 @@ Environment:
 Exit codes: 0 done, 1 failure, 2 not understood, 3 findings, 4 nothing answers,
 5 denied by policy, 6 not remediated, 8 a person is waited for, 130 interrupted. More: docs/cli.md`;
 
-/** All verbs. Parsing and running are apart: a verb is a function of its options and a screen. */
+/**
+ * Registers all commands. Parsing is separate from execution, so each command is a function of its options and a
+ * screen.
+ */
 export function createProgram(deps: VerbDeps): Command {
   const { screen } = deps;
   const program = new Command('medic')
     .description('On-call operator for stateful services')
     .version(VERSION)
-    // What is wrong is said by the caller, with a code.
+    // The caller prints errors, with an error code.
     .configureOutput({ writeOut: (text) => screen.out(text.trimEnd()), outputError: () => {} })
     .helpCommand(false)
     .addHelpText('after', FOOT)

@@ -23,8 +23,8 @@ export interface PromptsDiffOptions {
 type Row = Rethought & { readonly ticket: string };
 
 /**
- * `medic prompts diff TICKET...`: thinks the recorded turns of archived tickets again with the prompt of the moment and
- * lists where the next step would be of another kind or about something else. Exit 3 when one is.
+ * Implements `medic prompts diff TICKET...`. Reruns the recorded turns of archived tickets with the current prompt, and
+ * lists those where the next step would differ in kind or target. Exits with 3 if any does.
  */
 export async function promptsDiff(
   tickets: readonly string[],

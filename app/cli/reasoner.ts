@@ -10,7 +10,7 @@ type Asked = WorkerSettings['reasoner'];
 type Env = Readonly<Record<string, string | undefined>>;
 
 /**
- * What can be told before anything is started on this home.
+ * Validates the reasoner settings before anything starts in this home directory.
  *
  * @throws MedicError `MEDIC_MODEL_KEY_MISSING`, `MEDIC_MODEL_UNKNOWN`, `MEDIC_TICKET_UNKNOWN`, `MEDIC_CONFIG_*`
  */

@@ -14,28 +14,31 @@ import { openRunOf } from '../client/open-run.js';
 import type { Screen } from './screen.js';
 import type { Session, SessionOptions } from './session.js';
 
-/** The recorded run of one ticket, wherever it lies. */
+/** The recorded workflow run of one ticket, from any source. */
 export interface TicketRecord {
-  /** JSON text of its history. */
+  /** The workflow history, as JSON text. */
   readonly history: string;
-  /** Those of the runs that it continues, the oldest first. */
+  /** Histories of the earlier runs that this one continues, oldest first. */
   readonly earlier: readonly string[];
   readonly workflowId: string;
   /** `tikv/7 (archive)`, `tikv/7 (running)`, or the file, for messages. */
   readonly source: string;
-  /** It lies in a file, and may be of another instance. */
+  /** True if the record came from a file, which may belong to another instance. */
   readonly isFile: boolean;
-  /** Bodies of its evidence. */
+  /** Store for the ticket's evidence bodies. */
   readonly evidence: EvidenceStore;
-  /** Its story as it was told then; `null`: only its history is there. */
+  /** The timeline as originally recorded, or `null` if only the history is available. */
   readonly trail: readonly TrailEvent[] | null;
 }
 
-/** Of a file (an exported ticket, or a history as Temporal writes it), or of a ticket of the home. */
+/** Loads a record from a file (an exported ticket or a Temporal history), or from a ticket in the home directory. */
 export const recordOf = (what: string, session: Session, home: string): Promise<TicketRecord> =>
   isFile(what) ? ofFile(what) : ofTicket(what, session, home);
 
-/** Where such a verb reads: of a file, the home has nothing to say. */
+/**
+ * Returns the session options for reading a record. Notices about the home directory are suppressed when reading a
+ * file.
+ */
 export const placeOf = (what: string, { home }: { readonly home: string }, screen: Screen): SessionOptions =>
   isFile(what) ? { home } : { home, screen };
 
@@ -43,7 +46,7 @@ const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false
 
 const isTicketText = (text: string): boolean => parseTicketId(text) !== null || /^[0-9]+$/.test(text);
 
-/** Of a file: throws `MEDIC_BUNDLE_UNREADABLE` or `MEDIC_HISTORY_UNREADABLE`. */
+/** Loads a record from a file. Throws `MEDIC_BUNDLE_UNREADABLE` or `MEDIC_HISTORY_UNREADABLE`. */
 async function ofFile(path: string): Promise<TicketRecord> {
   const bytes = readFileSync(path);
   if (!isGzip(bytes)) return ofHistoryText(path, bytes.toString('utf8'));
@@ -82,7 +85,10 @@ async function ofTicket(what: string, session: Session, home: string): Promise<T
   return { ...told, earlier, workflowId: ticketWorkflowId(ticket), evidence, isFile: false };
 }
 
-/** A ticket that runs, also again after it had ended, is told as it stands; else its archive; else what Temporal kept. */
+/**
+ * Returns the live history of a running ticket, even if it was reopened. Falls back to the archive, then to the history
+ * that Temporal has retained.
+ */
 async function historyOf(
   ticket: TicketId,
   { book, client }: Session,
@@ -99,7 +105,10 @@ async function historyOf(
   throw new MedicError('MEDIC_TICKET_UNKNOWN', `there is no recorded history of ${ticket}`);
 }
 
-/** What is shown of a ticket that the server has open. One that was only handed to a person is archived, too. */
+/**
+ * Returns the source label for a ticket that is open on the server. An escalated ticket is also archived, although it
+ * has not closed.
+ */
 export const runningWords = (ticket: TicketId, archived: ArchivedTicket | null): string =>
   archived && isClosed(archived.phase)
     ? `${ticket} (running again; how it had ended before is in the archive)`

@@ -1,11 +1,11 @@
 import { ERRORS, type ErrorCode, MedicError } from '../../src/domain/errors.js';
 
 /*
- * What Temporal's client throws, as our errors. It is loaded only here and in a session with a running instance: that takes half a
- * second, which a verb that reads the archive need not wait for.
+ * Converts Temporal client errors to Medic errors. The client is imported only here and in sessions with a running
+ * instance. Loading it takes half a second, which commands that only read the archive can skip.
  */
 
-/** Throws what a workflow refused as our error, anything else as it is. */
+/** Rethrows a workflow's rejection as a `MedicError`, and any other error unchanged. */
 export async function throwRefusal(error: unknown): Promise<never> {
   const { ApplicationFailure, WorkflowUpdateFailedError } = await import('@temporalio/client');
   if (!(error instanceof WorkflowUpdateFailedError) || !(error.cause instanceof ApplicationFailure)) throw error;
@@ -13,7 +13,7 @@ export async function throwRefusal(error: unknown): Promise<never> {
   throw type && type in ERRORS ? new MedicError(type as ErrorCode, message) : error;
 }
 
-/** No desk is an unknown subject; anything else is thrown as it is. */
+/** Rethrows a missing dispatcher workflow as an unknown subject, and any other error unchanged. */
 export const throwUnknownSubject =
   (subject: string) =>
   async (error: unknown): Promise<never> => {

@@ -9,11 +9,14 @@ import { createStoryPrinter } from './story-printer.js';
 export interface ReplayVerbOptions {
   readonly home: string;
   readonly json?: boolean;
-  /** Nothing after this turn is told. Default: all. */
+  /** The last turn to print. Defaults to all turns. */
   readonly until?: number;
 }
 
-/** `medic replay ID|FILE`: runs the workflow code on what was recorded and tells what it decided, turn by turn. */
+/**
+ * Implements `medic replay ID|FILE`. Runs the workflow code on the recorded history and prints its decisions, turn by
+ * turn.
+ */
 export async function replayVerb(what: string, options: ReplayVerbOptions, screen: Screen): Promise<number> {
   const recorded = await withSession(placeOf(what, options, screen), (session) =>
     recordOf(what, session, options.home),

@@ -12,7 +12,7 @@ export interface ResetOptions {
   readonly by?: string;
 }
 
-/** `medic reset T --turn N --hint TEXT`: does a turn again, on facts of today, knowing the hint. */
+/** Implements `medic reset T --turn N --hint TEXT`. Redoes a turn with the current cluster state and the hint. */
 export const reset = (text: string, { home, turn, hint, by }: ResetOptions, screen: Screen): Promise<number> =>
   withLiveSession(home, async ({ book, client }) => {
     const id = await book.resolve(text);

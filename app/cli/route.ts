@@ -13,14 +13,14 @@ import { printTable } from './table.js';
 
 interface Explained extends Route {
   readonly file: string;
-  /** `file junit`; `-` where nobody has to do anything. */
+  /** Source and kind of the event, such as `file junit`, or `-` if no action is needed. */
   readonly event: string;
   readonly claims: readonly Claim[];
 }
 
 /**
- * `medic route --explain FILE...`: which agent would get a file or a saved webhook, and why. Nothing runs. Exit 3 where a person would
- * have to decide.
+ * Implements `medic route --explain FILE...`. Shows which agent would receive a file or a saved webhook, and why,
+ * without running anything. Exits with 3 if a person would have to decide.
  */
 export async function explainRoute(
   files: readonly string[],
@@ -33,7 +33,7 @@ export async function explainRoute(
   for (const gap of gaps) screen.err(`not read: ${gap}`);
   const routes = material.flatMap((file) => {
     const told = readEvents(file).map((seen) => explained(file.name, heldAgainst(seen, deploys), agents));
-    // Alerts of one name go the same way.
+    // Alerts with the same name have the same route, so list it once.
     return [...new Map(told.map((route) => [canonical(route), route])).values()];
   });
   if (json) printJson(screen, 'routes', routes);

@@ -2,30 +2,31 @@ import { ownSecrets } from '../../src/evidence/own-secrets.js';
 import { createColours, type Paint } from './colours.js';
 
 /**
- * Where a verb writes: data to stdout, everything else to stderr; injected, so that verbs are tested without a terminal. Whatever is
- * written has no secret, and no control character or direction mark but those of `paint`.
+ * A command's output: data goes to stdout and everything else to stderr. It is injected so that commands can be tested
+ * without a terminal. Secrets, control characters and bidirectional marks are masked, except for the codes from
+ * `paint`.
  */
 export interface Screen {
   out(line: string): void;
   err(line: string): void;
-  /** Writes to stdout without ending the line. Whatever is written next by `out` or `err` ends it first. */
+  /** Writes to stdout without a newline. The next call to `out` or `err` ends the line first. */
   part(text: string): void;
-  /** The last thing written was a `part`. */
+  /** True if the last write was a `part`. */
   readonly isLineOpen: boolean;
-  /** Ends such a line. */
+  /** Ends a line left open by `part`. */
   endLine(): void;
-  /** A person looks at it: tables, wrapped lines, relative times. */
+  /** True if stdout is a terminal, which enables tables, line wrapping and relative times. */
   readonly isTty: boolean;
-  /** Width of the terminal; 80 when there is none. */
+  /** Width of the terminal, or 80 if there is none. */
   readonly columns: number;
-  /** Its height; 24 when there is none. */
+  /** Height of the terminal, or 24 if there is none. */
   readonly rows: number;
-  /** Width of the terminal that shows stderr; `null`: none does. */
+  /** Width of the terminal attached to stderr, or `null` if there is none. */
   readonly errColumns: number | null;
   readonly paint: Paint;
 }
 
-/** What a screen needs of a stream of Node. */
+/** The part of a Node.js stream that a screen needs. */
 export interface Output {
   write(text: string): unknown;
   readonly isTTY?: boolean;
@@ -39,7 +40,7 @@ export interface ScreenParts {
   readonly env: Readonly<Record<string, string | undefined>>;
 }
 
-/** A screen on two streams. */
+/** Creates a screen that writes to two streams. */
 export function createScreen({ stdout, stderr, env }: ScreenParts): Screen {
   const wanted = wantsColour({ env, isTty: stdout.isTTY === true });
   const { paint, shown } = createColours(wanted, { known: ownSecrets(env) });
@@ -81,14 +82,17 @@ export function createScreen({ stdout, stderr, env }: ScreenParts): Screen {
   };
 }
 
-/** NO_COLOR wins over FORCE_COLOR; without either, a terminal that is not dumb gets colours. */
+/**
+ * Decides whether to use colour. NO_COLOR overrides FORCE_COLOR. Without either, any terminal except `dumb` gets
+ * colour.
+ */
 export function wantsColour({ env, isTty }: { readonly env: ScreenParts['env']; readonly isTty: boolean }): boolean {
   if (env.NO_COLOR) return false;
   if (env.FORCE_COLOR && env.FORCE_COLOR !== '0') return true;
   return isTty && env.TERM !== 'dumb';
 }
 
-/** JSON with the version of its form; one value, two spaces. */
+/** Formats one value as versioned JSON, indented by two spaces. */
 export const jsonText = (kind: string, value: unknown): string =>
   JSON.stringify({ apiVersion: 'medic/v1', kind, value }, null, 2);
 

@@ -7,33 +7,34 @@ import { type RunningInstance, readInstance } from '../instance/process/instance
 import type { Screen } from './screen.js';
 import { asSilence } from './silence.js';
 
-/** What a reading verb works with. */
+/** The context of a read-only command. */
 export interface Session {
-  /** `null`: only the archive of the home is read. */
+  /** `null` if only the archive in the home directory is read. */
   readonly client: Client | null;
   readonly book: TicketBook;
-  /** Why only the archive is read, in words; `null` when everything is. */
+  /** The reason that only the archive is read, or `null` if live data is available. */
   readonly why: string | null;
-  /** Its worker's queue; `null`: only the archive is read. */
+  /** The worker's task queue, or `null` if only the archive is read. */
   readonly taskQueue: string | null;
-  /** Something runs on the home, but it did not answer: what is open is not shown. */
+  /** True if an instance is running but did not respond, so open tickets are not shown. */
   readonly isSilent: boolean;
 }
 
-/** What a verb that says something works with. */
+/** The context of a command that sends something to the running instance. */
 export interface LiveSession extends Session {
   readonly client: Client;
 }
 
 export interface SessionOptions {
   readonly home: string;
-  /** Where it is said what could not be reached; absent for a verb that is about the archive only. */
+  /** Receives the notice about what was unreachable. Omitted for commands that only concern the archive. */
   readonly screen?: Screen;
 }
 
 /**
- * Runs a reading verb on a home. When nothing runs there, or its Temporal or its worker does not answer, it goes on with the
- * archive and says so at its end; a ticket that is not in it may then exist all the same, and the error says that.
+ * Runs a read-only command against a home directory. Falls back to the archive if no instance is running, or if
+ * Temporal or the worker is not responding, and prints a notice at the end in the latter case. A ticket missing from
+ * the archive may then still exist, and the error says so.
  */
 export async function withSession<T>(options: SessionOptions, use: (session: Session) => Promise<T>): Promise<T> {
   const reached = await reach(options.home);
@@ -64,7 +65,7 @@ async function useOf<T>(
   }
 }
 
-/** What a verb says that read no more than the archive. */
+/** Returns the notice for a command that read only the archive. */
 export const onlyArchive = ({ why }: Pick<Session, 'why'>): string => `only the archive was read: ${why}`;
 
 type Reached<S extends Session> = S & { close(): Promise<void> };
@@ -78,7 +79,7 @@ async function reach(home: string): Promise<Reached<Session>> {
   }
 }
 
-/** What is left when somebody does not answer. */
+/** Creates the archive-only session that is used when the instance is unavailable. */
 function archiveOf(home: string, { code, message: why }: MedicError): Session {
   return {
     client: null,
@@ -99,13 +100,13 @@ async function reachLive(
   return { client, book, why: null, taskQueue, isSilent: false, close: () => connection.close() };
 }
 
-/** The tickets of a home, without a word of Temporal. */
+/** Returns the archived tickets of a home directory, without contacting Temporal. */
 export const archiveBook = (home: string): TicketBook => createTicketBook({ client: null, archive: archiveIn(home) });
 
 const archiveIn = (home: string) => createArchive({ home: resolve(home) });
 
 /**
- * Runs a verb that needs the running instance.
+ * Runs a command that needs the running instance.
  *
  * @throws MedicError `MEDIC_INSTANCE_NOT_RUNNING` or `MEDIC_TEMPORAL_UNREACHABLE`
  */

@@ -18,7 +18,7 @@ export interface ShowOptions {
   readonly json?: boolean;
 }
 
-/** `medic show T`: everything that matters of one ticket, on one screen. */
+/** Implements `medic show T`. Shows the key facts about one ticket on a single screen. */
 export const showTicket = (text: string, options: ShowOptions, screen: Screen): Promise<number> =>
   withSession({ home: options.home, screen }, async ({ book }) => {
     const id = await book.resolve(text);
@@ -32,11 +32,11 @@ export interface TicketView {
   readonly status: Pick<TicketStatus, 'waitsFor' | 'pending'>;
   readonly ticket: Ticket;
   readonly home: string;
-  /** ms */
+  /** Current time, in epoch ms. */
   readonly now: number;
 }
 
-/** The screen of `medic show`: cut to the terminal, whole in a pipe. */
+/** Prints the output of `medic show`, truncated to fit a terminal but complete in a pipe. */
 export function printTicket(view: TicketView, screen: Screen): void {
   const { ticket, now } = view;
   const sections = [...overview(ticket, new Date(now).toISOString()), ...ends(view)];

@@ -1,20 +1,23 @@
 import { MedicError } from '../../src/domain/errors.js';
 import { EXIT, exitCodeOf } from './exit-codes.js';
 
-/** Who did not answer, of what a verb threw; `null`: it failed for another reason. */
+/**
+ * Converts a command's error to one that names the unresponsive component. Returns `null` if the command failed for
+ * another reason.
+ */
 export async function asSilence(error: unknown): Promise<MedicError | null> {
   if (error instanceof MedicError) return exitCodeOf(error.code) === EXIT.connection ? error : null;
   return fromTemporal(error);
 }
 
-/** The server answers, and says that no worker does: none polls, or the last one did not get through its task. */
+/** Server errors that indicate an unresponsive worker: either none is polling, or the last workflow task failed. */
 const OF_WORKER = /no poller seen|worker may be down|unable to query workflow due to workflow task in failed state/i;
 
-/** What Temporal's client throws when the server or the worker is away. */
+/** Converts the errors that Temporal's client throws when the server or the worker is unavailable. */
 async function fromTemporal(error: unknown): Promise<MedicError | null> {
   const { isGrpcCancelledError, isGrpcDeadlineError, isGrpcServiceError } = await import('@temporalio/client');
   const cause = error instanceof Error ? (error.cause ?? error) : error;
-  // A call that is out of time ends with one or the other, whoever notices first.
+  // A call that times out fails with either error, depending on which side notices first.
   if (isGrpcDeadlineError(cause) || isGrpcCancelledError(cause))
     return new MedicError('MEDIC_WORKER_SILENT', 'no worker answered in time');
   if (!isGrpcServiceError(cause)) return null;

@@ -1,9 +1,9 @@
 import { userInfo } from 'node:os';
 
-/** Who says so, where nothing is signed. */
+/** Returns the author's name for an unsigned message. */
 export const speaker = (by: string | undefined): string => by ?? loginName();
 
-/** In a container a user may have no name. */
+/** Returns the login name. A user in a container may not have one. */
 function loginName(): string {
   try {
     return userInfo().username;

@@ -5,16 +5,16 @@ import { age } from './age.js';
 import type { Table } from './table.js';
 import { typedCommand } from './typed-command.js';
 
-/** Everything that `medic status` shows; what did not answer is `null`. */
+/** The data that `medic status` shows. Parts that could not be queried are `null`. */
 export interface MedicStatus {
   readonly home: string;
-  /** `null`: nothing runs. */
+  /** `null` if no instance is running. */
   readonly medic: { readonly pid: number; readonly since: string; readonly isUp: boolean } | null;
   readonly temporal: { readonly address: string; readonly ui: string | null; readonly answers: boolean } | null;
-  /** `busy`: why it does not judge everything. */
+  /** `busy` is the reason that the worker is skipping some health checks. */
   readonly worker: { readonly answers: boolean; readonly busy: string | null; readonly metrics: string } | null;
   readonly labs: readonly { readonly dir: string; readonly nodes: number; readonly running: number }[];
-  /** `lastLook` `null`: none yet, or nobody can tell. */
+  /** `lastLook` is `null` if a subject has not been polled yet or the time is unknown. */
   readonly subjects: readonly WatchedSubject[];
   readonly frozen: readonly { readonly subject: string; readonly by: string; readonly reason: string }[] | null;
   readonly tickets: { readonly open: number; readonly needSomebody: readonly NeedySummary[]; readonly from: Source };
@@ -24,28 +24,30 @@ export interface MedicStatus {
 interface WatchedSubject extends Partial<Coverage> {
   readonly name: string;
   readonly lastLook: Instant | null;
-  /** Only where several workers are: which one watches it, `null`: none; and since when. */
+  /**
+   * The worker that monitors the subject, or `null` if none does, and since when. Present only in multi-worker setups.
+   */
   readonly by?: string | null;
   readonly since?: Instant | null;
 }
 
-/** `archive`: as they stood when they were written there. */
+/** Source of the ticket data. `archive` shows each ticket as it was when it was archived. */
 type Source = 'temporal' | 'archive';
 type NeedySummary = Pick<TicketStatus, 'ticket' | 'phase' | 'symptom' | 'waitsFor'>;
 
 interface Asked {
-  /** As it was typed. */
+  /** The home directory as the user typed it. */
   readonly home: string;
   /** Epoch ms. */
   readonly now: number;
 }
 
-/** Without a look for so long a subject is not watched: samples are 5 s apart at most. */
+/** A subject counts as unmonitored after this long without a poll. Samples are at most 5 s apart. */
 const UNWATCHED_MS = 60_000;
-/** More would push the rest off the screen. */
+/** Maximum number of tickets to list. More would push the other rows off the screen. */
 const SHOWN_TICKETS = 8;
 
-/** All of `medic status` on one screen. */
+/** Builds the `medic status` table, which fits on one screen. */
 export const statusTable = (seen: MedicStatus, asked: Asked): Table => ({
   heads: ['WHAT', 'STATE'],
   rows: [

@@ -19,12 +19,12 @@ import { archiveBook } from './session.js';
 import { type MedicStatus, statusTable } from './status-table.js';
 import { printTable } from './table.js';
 
-/** Of one thing that is asked; all are asked at the same time. */
+/** Timeout for each query. The queries run concurrently. */
 const ANSWER_MS = 3_000;
 const NO_LISTS = { running: null, desks: null, watchers: null };
 const NEEDY: readonly Phase[] = ['escalated', 'awaiting-approval'];
 
-/** `medic status`: ends with 4 when nothing runs, or something of it does not answer. */
+/** Implements `medic status`. Exits with 4 if no instance is running or a component is not responding. */
 export async function status(
   options: { readonly home: string; readonly json?: boolean },
   screen: Screen,
@@ -40,7 +40,7 @@ async function lookAround(home: string): Promise<MedicStatus> {
   const instance = holder ? instanceOn(home) : null;
   const [worker, labs] = await Promise.all([workerOf(instance), labsOf(home, instance)]);
   const lists = worker && (await askLists(home, ['running', 'desks', 'watchers']));
-  // Without a worker every question about a ticket would wait for its deadline.
+  // Without a worker, every ticket query would wait until its timeout.
   const live = lists ?? (instance && (await askTemporal(instance, home, worker !== null)));
   const { running, desks, watchers } = live ?? NO_LISTS;
   const subjects = watchers
@@ -58,7 +58,7 @@ async function lookAround(home: string): Promise<MedicStatus> {
   };
 }
 
-/** `null`: it has not come up yet. */
+/** Returns the running instance, or `null` if it is still starting. */
 function instanceOn(home: string): RunningInstance | null {
   try {
     return readInstance({ home });
@@ -72,7 +72,10 @@ const metricsOf = ({ ports }: RunningInstance): string => `http://127.0.0.1:${po
 
 const workerOf = async (instance: RunningInstance | null) => instance && askHealth(metricsOf(instance));
 
-/** Loaded only when no worker tells the same: Temporal's client takes a second. `null`: it does not answer. */
+/**
+ * Queries Temporal directly if no worker provides the lists. The client is imported lazily, because it takes a second
+ * to load. Returns `null` if Temporal is not responding.
+ */
 async function askTemporal(instance: RunningInstance, home: string, hasWorker: boolean) {
   const [{ connectClient }, { readWatchers }] = await Promise.all([
     import('../client/connection.js'),
@@ -85,7 +88,7 @@ async function askTemporal(instance: RunningInstance, home: string, hasWorker: b
   try {
     const isShared = sharedStoreOf(resolve(home)) !== null;
     const watchers = isShared ? ask(() => readWatchers(client, instance.taskQueuePrefix)) : null;
-    // Where there are several, another worker may answer.
+    // In a multi-worker setup, another worker may respond.
     if (!hasWorker && !isShared) return NO_LISTS;
     const book = createTicketBook({ client, archive: createArchive({ home: resolve(home) }) });
     const [desks, running] = await Promise.all([ask(() => readHoldingDesks(client)), ask(book.listRunning)]);
@@ -108,7 +111,10 @@ function summary(open: readonly TicketRow[], from: MedicStatus['tickets']['from'
   return { open: open.length, needSomebody, from };
 }
 
-/** That of the running Medic and that of `lab up`, which may be one; those that were never made are left out. */
+/**
+ * Returns the status of the running instance's lab and of the `lab up` lab, which may be the same. Skips labs that were
+ * never created.
+ */
 async function labsOf(home: string, instance: RunningInstance | null): Promise<MedicStatus['labs']> {
   const dirs = new Set([instance?.labDir, standaloneLabDir(home)].filter((dir) => dir !== undefined));
   return Promise.all([...dirs].filter((dir) => existsSync(dir)).map(labIn));

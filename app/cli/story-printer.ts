@@ -6,23 +6,24 @@ import { beginning, ending, printParagraph, printSection } from './paragraph.js'
 import type { Screen } from './screen.js';
 import { verbLines } from './verb-lines.js';
 
-/** Prints the story of one ticket, as the demo, `watch`, `trail` and `replay` do. */
+/** Prints one ticket's timeline for the demo, `watch`, `trail` and `replay`. */
 export interface StoryPrinter {
   print(event: TrailEvent): void;
 }
 
 export interface StoryPrinterOptions {
-  /** What times are counted from; default: the first event. */
+  /** The timestamp that relative times are measured from. Defaults to that of the first event. */
   readonly start?: string;
-  /** `brief`: what a person follows live. `whole`: with all details. */
+  /** `brief` is for following a ticket live. `whole` includes all details. */
   readonly depth: 'brief' | 'whole';
-  /** Where a person is needed, a terminal says what can be typed about this ticket. Absent: it does not. */
+  /** If set, a terminal shows the commands available for this ticket whenever it needs a person. */
   readonly answerable?: { readonly id: TicketId; readonly home: string };
 }
 
 /**
- * One paragraph an event. A proof is one line of dots that grows with each good sample (in a pipe: one line at the first
- * good one and one at the end); a sample that says the same as the one before is left out.
+ * Creates a printer that prints one paragraph per event. Verification is a line of dots that grows with each good
+ * sample. In a pipe, it is one line at the first good sample and one at the end. A sample that repeats the previous
+ * result is skipped.
  */
 export function createStoryPrinter(screen: Screen, { start, depth, answerable }: StoryPrinterOptions): StoryPrinter {
   let began = start;
@@ -56,7 +57,7 @@ export function createStoryPrinter(screen: Screen, { start, depth, answerable }:
       const right = screen.isTty ? sinceStart(event.at, began) : '';
       if (depth === 'brief' && event.type === 'sampled') return printSample(event, right);
       if (depth === 'brief' && event.type === 'proof') return printProof(event, right);
-      // A good sample has said that everything holds; the patrol only confirms it.
+      // A good sample has already shown that all checks pass, and the monitor only confirms it.
       if (depth === 'brief' && event.type === 'cleared' && row.inRow > 0) return;
       printTold(event, right);
       const phase = PHASE_OF[event.type];
@@ -66,15 +67,15 @@ export function createStoryPrinter(screen: Screen, { start, depth, answerable }:
   };
 }
 
-/** Events after which somebody has to answer, and the phase that begins with them. */
+/** Maps the events that need a person's response to the phase that they start. */
 const PHASE_OF: Partial<Record<TrailEvent['type'], Phase>> = { asked: 'awaiting-approval', escalated: 'escalated' };
 
-/** For scripts: each event as JSON on a line of its own. */
+/** Creates a printer for scripts, which prints each event as one line of JSON. */
 export const jsonLines = (screen: Screen): StoryPrinter => ({
   print: (event) => screen.out(JSON.stringify(event)),
 });
 
-/** A story that is whole already. */
+/** Prints a complete timeline. */
 export function printStory(
   events: readonly TrailEvent[],
   screen: Screen,

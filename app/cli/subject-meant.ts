@@ -2,13 +2,15 @@ import { MedicError } from '../../src/domain/errors.js';
 import type { Inquiry } from '../ask/inquiry.js';
 
 export interface Meant {
-  /** Absent: nobody said. */
+  /** Omitted if the user did not specify a subject. */
   readonly subject?: string;
-  /** It may name one. */
+  /** Free text that may mention a subject. */
   readonly text?: string;
 }
 
-/** The service that is meant: the one that was named, or the only one. Throws `MEDIC_SUBJECT_UNKNOWN`, which names all of them. */
+/**
+ * Returns the subject that the user named, or the only one. Throws `MEDIC_SUBJECT_UNKNOWN`, which lists all subjects.
+ */
 export function subjectMeant({ rooms }: Pick<Inquiry, 'rooms'>, { subject, text = '' }: Meant): string {
   const names = [...rooms.keys()];
   const words = text.toLowerCase().split(/[^\p{L}\p{N}-]+/u);

@@ -1,23 +1,20 @@
 import type { Screen } from './screen.js';
 import { NARROWEST, wrap } from './wrap.js';
 
-/** Rows under upper-case heads. */
+/** Table rows with upper-case headers. */
 export interface Table {
   readonly heads: readonly string[];
   readonly rows: readonly (readonly string[])[];
-  /**
-   * Names of the columns that are cut with `…` when the terminal is too narrow, in this order; the last column is wrapped
-   * instead.
-   */
+  /** Columns to truncate with `…` if the terminal is too narrow, in this order. The last column is wrapped instead. */
   readonly cut?: readonly string[];
 }
 
 const GAP = '  ';
 const LEAST = 12;
-/** Of a last column that is longer, so much is kept for it: as narrow as lines are wrapped. */
+/** Width reserved for a long last column, equal to the minimum wrapping width. */
 const LAST_LEAST = NARROWEST;
 
-/** In columns on a terminal, as headerless tab-separated values in a pipe (as kubectl and gh do). */
+/** Prints aligned columns on a terminal, and tab-separated values without a header in a pipe, as kubectl and gh do. */
 export function printTable(screen: Screen, table: Table): void {
   if (screen.isTty) for (const line of layOut(table, screen)) screen.out(line);
   else for (const row of table.rows) screen.out(row.map((cell) => cell.replaceAll(/[\t\n]/g, ' ')).join('\t'));

@@ -20,26 +20,29 @@ export interface ThinkingOptions {
   readonly recording: Recording;
   readonly session: Session;
   readonly evidence: EvidenceStore;
-  /** Other files than those that this package ships. */
+  /** Overrides for the bundled files. */
   readonly files?: Partial<ContentFiles>;
-  /** Stands between the thinking and the budget of the instance. */
+  /** Wraps the instance's budget before the reasoner uses it. */
   readonly guard?: (budget: BudgetPort) => BudgetPort;
-  /** Thinks when no model can or may; default: the rules. */
+  /** Fallback reasoner for when no model is available or allowed. Defaults to the rules. */
   readonly otherwise?: Reasoner;
 }
 
-/** Who thinks recorded turns again, outside of any worker. */
+/** The reasoner that reruns recorded turns outside a worker, and its settings. */
 export interface Thinking {
   readonly reasoner: Reasoner;
-  /** Hash of the prompt or of the rules: a turn that was thought with it would be thought the same. */
+  /** Hash of the prompt or the rules. A turn recorded with the same hash would give the same result. */
   readonly promptSha: string;
-  /** The model that is asked first; `null`: none is. */
+  /** The primary model, or `null` if no model is used. */
   readonly model: string | null;
-  /** Tries of one turn before it counts as failed. */
+  /** Number of attempts before a turn counts as failed. */
   readonly tries: number;
 }
 
-/** Rules, or Claude with the prompt of the moment, paid from the budget of the instance that runs on the home. */
+/**
+ * Creates the rules reasoner, or Claude with the current prompt. Model calls are charged to the budget of the instance
+ * running in the home directory.
+ */
 export async function thinkingOf(options: ThinkingOptions): Promise<Thinking> {
   const { reasoner: asked, home, session, evidence, guard = (budget) => budget } = options;
   const { forRules: subject, forPrompt } = await rebuildSubject(options.recording, evidence);
@@ -62,7 +65,9 @@ export async function thinkingOf(options: ThinkingOptions): Promise<Thinking> {
   return { reasoner, promptSha: prompt.sha256, model: asked.model ?? models.use, tries: models.triesEach };
 }
 
-/** Paid calls are reserved with the running instance; without one only what is free can be told. */
+/**
+ * Returns the running instance's budget, where paid calls are reserved. Without an instance, paid calls are refused.
+ */
 function budgetOf({ client, why }: Session, home: string): BudgetPort {
   if (client === null) {
     const refuse = () =>

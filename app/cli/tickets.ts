@@ -18,7 +18,7 @@ export interface TicketsOptions {
   readonly all?: boolean;
 }
 
-/** `medic tickets`: one row for each open ticket; `--all` shows the closed ones too. */
+/** Implements `medic tickets`. Prints one row per open ticket. `--all` includes closed tickets. */
 export async function listTickets(options: TicketsOptions, screen: Screen): Promise<number> {
   const { home, all, json } = options;
   const lists = all || json ? null : await askLists(home, ['running', 'desks']);
@@ -53,7 +53,7 @@ async function printTickets(
   if (shown.length === 0) screen.err(emptyWords(await book.count(), home));
 }
 
-/** Programs get all there is to know of each. */
+/** Returns the tickets to list. JSON output gets the full status of each. */
 async function ticketsOf(book: TicketBook, { all, json }: TicketsOptions): Promise<readonly TicketRow[]> {
   if (all) return book.list();
   const open = await book.listOpen();
@@ -63,7 +63,7 @@ async function ticketsOf(book: TicketBook, { all, json }: TicketsOptions): Promi
 const emptyWords = (hidden: number, home: string): string =>
   hidden > 0 ? `no open ticket; ${hidden} closed: ${typedCommand('tickets --all', home)}` : 'no ticket yet';
 
-/** The table of `medic tickets` at a time in ms. */
+/** Builds the `medic tickets` table. `now` is in epoch ms. */
 export const ticketTable = (tickets: readonly TicketRow[], now: number) => ({
   heads: ['TICKET', 'PHASE', 'SYMPTOM', 'CAUSE (BELIEF)', 'AGE', 'WAITS FOR'],
   rows: tickets.map((t) => [
@@ -77,7 +77,9 @@ export const ticketTable = (tickets: readonly TicketRow[], now: number) => ({
   cut: ['SYMPTOM', 'CAUSE (BELIEF)'],
 });
 
-/** `you, 29 m left` while a proposal waits for an answer; else as the ticket says. */
+/**
+ * Returns text such as `you, 29 m left` while a proposal awaits approval, and otherwise the ticket's own description.
+ */
 export function waitsFor({ pending, waitsFor: words }: Pick<TicketRow, 'pending' | 'waitsFor'>, now: number): string {
   return pending?.expiresAt ? `you, ${age(Date.parse(pending.expiresAt) - now)} left` : words;
 }

@@ -16,7 +16,7 @@ export interface TrailOptions {
   readonly json?: boolean;
 }
 
-/** `medic timeline T`: everything that happened, so far or for good, with all details. */
+/** Implements `medic timeline T`. Prints every event of an open or closed ticket, with all details. */
 export const printTrail = (text: string, options: TrailOptions, screen: Screen): Promise<number> =>
   withSession({ home: options.home, screen }, async ({ book }) => {
     const events = await book.trail(await book.resolve(text));
@@ -32,8 +32,8 @@ export const printTrail = (text: string, options: TrailOptions, screen: Screen):
 const GOOD_ENDS: ReadonlySet<Phase> = new Set(['resolved', 'self-cleared', 'no-fault']);
 
 /**
- * `medic watch T`: on a terminal the ticket as it stands, then what happens until it is closed; elsewhere its whole story. Ends with 6
- * unless it ended well. Ctrl-C only stops watching.
+ * Implements `medic watch T`. On a terminal, shows the ticket's current state and follows it until it closes. Otherwise
+ * prints its whole timeline. Exits with 6 unless the ticket ended successfully. Ctrl-C only stops watching.
  */
 export const watchTicket = (text: string, options: TrailOptions, screen: Screen): Promise<number> =>
   withSession({ home: options.home, screen }, async ({ book, client }) => {
@@ -43,7 +43,7 @@ export const watchTicket = (text: string, options: TrailOptions, screen: Screen)
     const isRead = screen.isTty && !json;
     const { phase, trail } = await book.ticket(id);
     if (isRead) await showTicket(text, { home }, screen);
-    // Of an archive nothing more is to come, also where the ticket was open.
+    // The archive gets no new events, even if the ticket was still open.
     if (client === null || (isRead && isClosed(phase))) {
       for (const event of isRead ? [] : await book.trail(id)) printer.print(event);
       screen.endLine();
@@ -58,17 +58,17 @@ const endCode = (phase: Phase): number => (GOOD_ENDS.has(phase) ? EXIT.ok : EXIT
 const POLL_MS = 250;
 
 export interface FollowOptions {
-  /** Events up to this number were told already. */
+  /** Sequence number of the last event already printed. */
   readonly after?: number;
-  /** Stops at this open phase too; a closed one always ends it. */
+  /** Also stops at an open phase that matches. A closed phase always stops. */
   readonly until?: (phase: Phase) => boolean;
   /** Called once for each outage of the server or of the worker. */
   readonly onOutage?: () => void;
 }
 
 /**
- * Prints events as they come; returns the phase in which it ended. An outage of the server or of the worker is waited
- * out, and so is a ticket that was only just announced.
+ * Prints events as they arrive and returns the final phase. Keeps polling through a server or worker outage, and for a
+ * ticket that has only just been announced.
  */
 export async function follow(
   book: TicketBook,
@@ -97,12 +97,12 @@ function endOf(event: TrailEvent, until: (phase: Phase) => boolean): Phase | nul
   return event.type === 'moved' && !isClosed(event.to) && until(event.to) ? event.to : null;
 }
 
-/** `null`: nothing answered. */
+/** Returns the new events, or `null` if the query failed. */
 async function newEvents(book: TicketBook, id: TicketId, after: number): Promise<readonly TrailEvent[] | null> {
   try {
     return await book.trail(id, after);
   } catch (error) {
-    // A damaged archive does not heal by waiting.
+    // Retrying does not fix a corrupt archive.
     if (error instanceof MedicError && error.code === 'MEDIC_ARCHIVE_UNREADABLE') throw error;
     return null;
   }

@@ -6,7 +6,7 @@ import { printTable } from './table.js';
 
 export interface TrustOptions {
   readonly home: string;
-  /** Per cent. */
+  /** Required lower bound of the success rate, in per cent. */
   readonly bar: number;
   readonly json?: boolean;
 }
@@ -18,7 +18,10 @@ const ADVICE: Readonly<Record<Trust['advice'], string>> = {
   'take back': 'runs by itself and did not help: take it back',
 };
 
-/** `medic trust`: how often Medic was right, for each action; what has earned to run by itself. A person decides. */
+/**
+ * Implements `medic trust`. Shows each action's success rate and suggests which to pre-approve. The decision is left to
+ * the user.
+ */
 export async function trust({ home, bar, json }: TrustOptions, screen: Screen): Promise<number> {
   const archived = await createArchive({ home }).list();
   const tickets = archived

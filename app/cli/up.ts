@@ -17,10 +17,10 @@ import { typedCommand } from './typed-command.js';
 export interface UpOptions {
   readonly home: string;
   readonly profile: ProfileName;
-  /** Nobody asked for it: a busy machine takes the slower one. */
+  /** True if the profile is the default and not the user's choice. A busy machine then uses the slower profile. */
   readonly isUsualProfile?: boolean;
   readonly stores: number;
-  /** Of the lab. */
+  /** The lab's service type. */
   readonly type: string;
   readonly reasoner: WorkerSettings['reasoner'];
   readonly config?: string;
@@ -30,8 +30,8 @@ export interface UpOptions {
 }
 
 /**
- * `medic up`: Temporal, the lab of this home and a worker, until Ctrl-C; with subjects in medic.yaml those instead of a lab.
- * Tickets and data of earlier runs go on.
+ * Implements `medic up`. Runs Temporal, a worker and the home directory's lab until Ctrl-C. Subjects in medic.yaml
+ * replace the lab. Tickets and data from earlier runs carry over.
  */
 export async function up(options: UpOptions, screen: Screen): Promise<number> {
   const say = sayOn(screen);

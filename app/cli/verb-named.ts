@@ -1,6 +1,6 @@
 import type { Command } from '@commander-js/extra-typings';
 
-/** The verb that a command line names, as far as it names one; `rest` is what follows. */
+/** Finds the deepest subcommand that a command line names. `rest` is the remaining arguments. */
 export function verbNamed(program: Command, argv: readonly string[]): { verb: Command; rest: readonly string[] } {
   const [name, ...rest] = argv;
   const found = program.commands.find((command) => command.name() === name || command.aliases().includes(name ?? ''));

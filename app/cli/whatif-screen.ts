@@ -7,19 +7,19 @@ import { printStory } from './story-printer.js';
 import { wrap } from './wrap.js';
 
 export interface WhatIfView extends WhatIf {
-  /** Where the record lies. */
+  /** Location of the record. */
   readonly source: string;
-  /** The turn from which it runs on. */
+  /** The turn at which the what-if run starts. */
   readonly at: number;
 }
 
-/** Below this two columns say too little in a line. */
+/** Minimum terminal width for a readable two-column layout. */
 const LEAST_COLUMNS = 100;
 const GAP = ' | ';
 
 /**
- * What both tell, where they part, and from there on the record beside what would have been: in two columns on a terminal
- * that is wide enough, else one after the other, each line with whose it is.
+ * Prints the shared timeline, the point of divergence, and then the recorded and what-if timelines. They appear side by
+ * side on a wide terminal, and otherwise one after the other, with labels.
  */
 export function printWhatIf(screen: Screen, view: WhatIfView): void {
   const { common, recorded, now, divergence, notes, usd } = view;
@@ -76,9 +76,9 @@ const linesOf = (events: readonly TrailEvent[], width: number): string[] =>
   events.filter(isTold).flatMap((event) => {
     const { tag, lines } = tell(event);
     const wrapped = lines.flatMap((line) => wrap(line, { first: width - MARGIN }));
-    // A word that is wider than its column would push the other one away.
+    // Truncate, because a word wider than its column would shift the other column.
     return wrapped.map((line, i) => (beginning(i === 0 ? tag : '') + line).slice(0, width));
   });
 
-/** The proof says what its samples said. */
+/** Skips samples, because the verification event summarises them. */
 const isTold = (event: TrailEvent): boolean => event.type !== 'sampled';

@@ -31,7 +31,7 @@ export interface WhatIfVerbOptions {
   readonly at: number;
   readonly set: readonly Replacement[];
   readonly answer: Decision['answer'] | null;
-  /** Default: as recorded, and where that ends the rules, if it was they who thought. */
+  /** Defaults to the recorded results. Beyond the recording, the rules take over if they were the original reasoner. */
   readonly reasoner?: WorkerSettings['reasoner'];
   readonly policy?: string;
   readonly json?: boolean;
@@ -44,8 +44,8 @@ export interface Replacement {
 }
 
 /**
- * `medic whatif ID|FILE --at TURN`: runs a recorded ticket on from a turn in another way and tells where it parts from what was
- * recorded. Exit 3 when it does. Nothing is asked of the subject and nothing is run on it.
+ * Implements `medic whatif ID|FILE --at TURN`. Reruns a recorded ticket from a given turn with different inputs, and
+ * reports where it diverges from the recording. Exits with 3 if it diverges. The subject is never queried or changed.
  */
 export async function whatIfVerb(what: string, options: WhatIfVerbOptions, screen: Screen): Promise<number> {
   if (options.reasoner) await checkReasoner(options.reasoner, { env: process.env, home: options.home });
@@ -103,7 +103,10 @@ interface ThinkingFor {
   readonly evidence: WhatIfOptions['evidence'];
 }
 
-/** Nothing is paid for without being asked: where the record was thought by a model, only `--reasoner` goes beyond it. */
+/**
+ * Chooses the reasoner. Paid calls are opt-in, so a ticket recorded with a model continues past the recording only with
+ * `--reasoner`.
+ */
 async function thinkingFor(
   recording: Recording,
   { options: { home, reasoner: asked }, session, evidence }: ThinkingFor,
@@ -129,7 +132,10 @@ interface Ruled {
   readonly isFile: boolean;
 }
 
-/** Rates are counted over the archive of the home; a file may be of another instance and stands alone. */
+/**
+ * Sets up the policy decisions. Rate limits count runs in the home directory's archive. A file may come from another
+ * instance, so it is evaluated alone.
+ */
 async function ruleOf(
   { recording, isFile }: Ruled,
   { policy: file, home }: WhatIfVerbOptions,

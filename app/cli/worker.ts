@@ -10,11 +10,11 @@ import type { Screen } from './screen.js';
 
 export interface WorkerOptions extends Omit<FleetUpOptions, 'profile' | 'temporalPort' | 'uiPort'> {
   readonly config?: string;
-  /** Absent: that of the home. */
+  /** The shared store. Defaults to the one that the home directory uses. */
   readonly store?: string;
 }
 
-/** `medic worker`: one of several that care for the subjects of medic.yaml, until Ctrl-C. */
+/** Implements `medic worker`. Runs one of several workers for the subjects in medic.yaml, until Ctrl-C. */
 export async function worker({ store, config, ...options }: WorkerOptions, screen: Screen): Promise<number> {
   const configFile = await checkedConfig(config, screen);
   const { subjects, intake } = await loadMedic(configFile);
@@ -24,7 +24,7 @@ export async function worker({ store, config, ...options }: WorkerOptions, scree
   return careFor(subjects, { ...options, profile: 'real', configFile, intake }, screen);
 }
 
-/** What only one worker could do. */
+/** Rejects configurations that only work with a single worker. */
 function refuseAlone(subjects: readonly FleetSubject[]): void {
   if (!temporalOf(process.env)) throw wrong('several workers need one Temporal: set TEMPORAL_ADDRESS');
   if (subjects.length === 0) throw wrong('medic.yaml names no subjects, and a lab has a Medic of its own');

@@ -1,16 +1,16 @@
-/** Where the lines of a wrapped text may end, in columns. */
+/** Maximum line widths for wrapped text, in columns. */
 export interface WrapWidths {
   readonly first: number;
-  /** Default: as the first. */
+  /** Defaults to `first`. */
   readonly rest?: number;
 }
 
-/** Below this a screen is too narrow for any layout: lines then run over. */
+/** Minimum wrapping width. Lines overflow on a narrower screen. */
 export const NARROWEST = 20;
 
 /**
- * Breaks a line at spaces. What follows is indented two columns more than the line itself, so that a wrapped line is not
- * taken for a new one. A word that is wider than the screen stays whole: ids, paths and commands are copied from here.
+ * Wraps a line at spaces. Continuation lines are indented by two more columns, so that they do not look like new lines.
+ * A word wider than the screen is not split, because users copy IDs, paths and commands.
  */
 export function wrap(line: string, { first, rest = first }: WrapWidths): string[] {
   const indent = /^ */.exec(line)?.[0] ?? '';

@@ -1,4 +1,7 @@
-/** Waits for all, also where one fails: nobody may close what the others still call through. Throws the first failure. */
+/**
+ * Waits for all promises to settle, then throws the first failure. This prevents the caller from closing a resource
+ * that the others still use.
+ */
 export async function allSettled<T extends readonly unknown[]>(
   promises: {
     readonly [K in keyof T]: Promise<T[K]>;

@@ -6,7 +6,7 @@ import { isClosed } from '../../src/domain/ticket/phases.js';
 import type { ArchivedSummary } from '../../src/evidence/archive.js';
 import type { TicketStatus } from '../../workflows/contract.js';
 
-/** The status of an archived ticket, from its last state there. */
+/** Builds a ticket's status from its last archived state. */
 export function archivedStatus({ ticket, closedAt }: Pick<ArchivedSummary, 'ticket' | 'closedAt'>): TicketStatus {
   const belief = leading(ticket.board);
   return {

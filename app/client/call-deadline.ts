@@ -2,7 +2,7 @@ import { InterceptingCall, type Interceptor } from '@grpc/grpc-js';
 
 const CALL_MS = 15_000;
 
-/** The server holds these open on purpose, for up to 30 s, and then answers that there is nothing yet. */
+/** Long-poll methods. The server holds these open for up to 30 s before returning an empty result. */
 const LONG_POLLS = [
   'GetWorkflowExecutionHistory',
   'PollWorkflowExecutionUpdate',
@@ -12,8 +12,8 @@ const LONG_POLLS = [
 const LONG_POLL_MS = 60_000;
 
 /**
- * Gives every call that has no deadline one: 15 s, or 60 s for long polls. Without one a call to a server that is gone waits as
- * long as the connection is retried.
+ * Sets a deadline on every call that lacks one: 15 s, or 60 s for long polls. Otherwise a call to a dead server would
+ * wait for as long as the connection is retried.
  */
 export function callDeadline({ callMs = CALL_MS, longPollMs = LONG_POLL_MS } = {}): Interceptor {
   return (options, nextCall) => {

@@ -7,8 +7,9 @@ const decoder = new TextDecoder();
 const encoder = new TextEncoder();
 
 /**
- * Nothing reaches Temporal with a secret in it, whoever sends it: arguments, results, signals, updates, memos, summaries and details.
- * What is stored stays plain JSON, so older histories are read as they are, and the Temporal UI needs no codec server.
+ * Creates a codec that removes secrets from everything sent to Temporal: arguments, results, signals, updates, memos,
+ * summaries and details. Payloads remain plain JSON, so older histories stay readable and the Temporal UI needs no
+ * codec server.
  */
 export const cleanPayloads = (secrets: Known): Required<Pick<DataConverter, 'payloadCodecs'>> => ({
   payloadCodecs: [

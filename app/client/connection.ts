@@ -8,24 +8,24 @@ import { securityFor } from './temporal-env.js';
 
 const CONNECT_WITHIN_MS = 5000;
 
-/** Which Temporal to talk to. */
+/** The Temporal server and namespace to connect to. */
 export interface ConnectOptions {
   /** `host:port`. */
   readonly address: string;
   readonly namespace: string;
-  /** How long to try, in ms. Default 5 s. */
+  /** Connection timeout in ms. Defaults to 5 s. */
   readonly withinMs?: number;
 }
 
-/** A client and the connection below it, which has to be closed. */
+/** A client and its underlying connection, which the caller must close. */
 export interface Connected {
   readonly client: Client;
   readonly connection: Connection;
 }
 
 /**
- * Connects to Temporal. No secret is sent there. Every call on it has a deadline, and after an outage it is back within a second: gRPC's own back-off
- * grows to two minutes.
+ * Connects to Temporal. Secrets are removed from payloads, and every call has a deadline. It reconnects within a second
+ * after an outage, whereas gRPC's default backoff grows to two minutes.
  *
  * @throws MedicError `MEDIC_TEMPORAL_UNREACHABLE`
  */
@@ -42,7 +42,7 @@ async function connect(options: ConnectOptions): Promise<Connection> {
     await connection.ensureConnected();
     return connection;
   } catch (error) {
-    // `Connection.connect` would leave its channel behind, which tries for ever and keeps the process alive.
+    // `Connection.connect` would leak its channel, which retries forever and keeps the process alive.
     await connection.close();
     const { address } = options;
     throw new MedicError(
@@ -60,10 +60,10 @@ function connectionFor({ address, withinMs = CONNECT_WITHIN_MS }: ConnectOptions
     channelArgs: {
       'grpc.initial_reconnect_backoff_ms': 200,
       'grpc.max_reconnect_backoff_ms': 1000,
-      // By itself gRPC asks a proxy for this machine, too.
+      // By default, gRPC uses a proxy even for loopback addresses.
       ...(isLoopback(address) ? { 'grpc.enable_http_proxy': 0 } : {}),
     },
-    // The deadline stands outside of the retries: it bounds all attempts together.
+    // The deadline wraps the retries, so it bounds all attempts together.
     interceptors: [callDeadline(), makeGrpcRetryInterceptor(defaultGrpcRetryOptions())],
   });
 }

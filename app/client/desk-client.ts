@@ -18,19 +18,19 @@ import {
 export interface DeskClientOptions {
   readonly client: Client;
   readonly taskQueue: string;
-  /** How long a subject is watched for a recurrence. */
+  /** Returns how long a subject is watched for a recurrence. */
   readonly recurrenceMs: (subject: string) => number;
-  /** First number for a new desk. */
+  /** Returns the first ticket number for a new dispatcher. */
   readonly firstNumber: (subject: string) => Promise<number>;
   readonly now: () => number;
 }
 
-/** The server takes ten updates in flight on one workflow, over all its clients. */
+/** The server allows ten in-flight updates per workflow, across all clients. */
 const UPDATES_IN_FLIGHT = 4;
-/** Other tickets are nice to know: a turn waits no longer for them. */
+/** Timeout for listing other open tickets. They are optional context, so a turn does not wait longer. */
 const QUERY_MS = 3_000;
 
-/** `false`: there is no such desk. */
+/** Sends a signal. Returns `false` if the dispatcher does not exist. */
 async function heard(signal: () => Promise<void>): Promise<boolean> {
   try {
     await signal();
@@ -41,7 +41,7 @@ async function heard(signal: () => Promise<void>): Promise<boolean> {
   }
 }
 
-/** Talks to the desks through Temporal. A report starts its desk when there is none. */
+/** Creates a client for the dispatcher workflows. A report starts its dispatcher if it is not running. */
 export function createDeskClient({ client, taskQueue, recurrenceMs, firstNumber, now }: DeskClientOptions): DeskPort {
   const handle = (subject: string) => client.workflow.getHandle(deskId(subject));
   const turns = inTurns(UPDATES_IN_FLIGHT);

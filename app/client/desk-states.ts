@@ -3,7 +3,7 @@ import type { DeskState } from '../../src/domain/dispatch/desk.js';
 import { type DeskHolds, deskId, LISTED, QUERIES } from '../../workflows/contract.js';
 import { allSettled } from './all-settled.js';
 
-/** A desk and what it remembers. */
+/** A dispatcher's subject and state. */
 export interface NamedDesk {
   readonly subject: string;
   readonly desk: DeskState;
@@ -11,10 +11,13 @@ export interface NamedDesk {
 
 const QUERY_MS = 8_000;
 
-/** All desks that run, by their subjects. Throws what the client throws when nothing answers. */
+/** Returns all running dispatchers, sorted by subject. Propagates client errors if there is no response. */
 export const readDesks = (client: Client): Promise<readonly NamedDesk[]> => readThose(client, () => true);
 
-/** Those where somebody holds something back: they say so in lists, except where a version before this one began them. */
+/**
+ * Returns the dispatchers on which an operator has put a hold, according to their memo. Dispatchers started by an older
+ * version have no memo, so they are included too.
+ */
 export const readHoldingDesks = (client: Client): Promise<readonly NamedDesk[]> =>
   readThose(client, (memo) => (memo?.[LISTED.desk] as DeskHolds | undefined)?.back !== false);
 

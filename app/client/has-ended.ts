@@ -6,14 +6,14 @@ import { isNotFound } from './open-run.js';
 
 const DESCRIBE_MS = 8_000;
 
-/** Is it closed? `false` also for one that the server does not know. */
+/** Checks whether a ticket is closed. Returns `false` if the server does not know the ticket. */
 export async function hasEnded(client: Client, ticket: TicketId): Promise<boolean> {
   const handle = client.workflow.getHandle(ticketWorkflowId(ticket));
   try {
     const { status, typedSearchAttributes } = await client.withDeadline(Date.now() + DESCRIBE_MS, () =>
       handle.describe(),
     );
-    // It tells of its end before its workflow ends.
+    // A ticket reports its closed phase before its workflow ends.
     const phase = typedSearchAttributes.get(ATTRIBUTES.phase) as Phase | undefined;
     return status.name !== 'RUNNING' || (phase !== undefined && isClosed(phase));
   } catch (error) {

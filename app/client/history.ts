@@ -7,26 +7,31 @@ import type { Archive } from '../../src/evidence/archive.js';
 
 export type History = proto.temporal.api.history.v1.IHistory;
 
-// The SDK exports these two only from a CommonJS file (temporal.md 3).
+// The SDK exports these two functions only from a CommonJS file.
 const { historyToJSON, historyFromJSON } = createRequire(import.meta.url)('@temporalio/common/lib/proto-utils') as {
   historyToJSON(history: History): string;
   historyFromJSON(history: unknown): History;
 };
 
-/** The run that this one continues, as a ticket that waits for long goes on in a new one; `null`: it is the first. */
+/**
+ * Returns the ID of the run that this one continues, or `null` for the first run. A ticket that waits for a long time
+ * continues as a new run.
+ */
 export const continuedRun = ({ events }: History): string | null =>
   events?.[0]?.workflowExecutionStartedEventAttributes?.continuedExecutionRunId || null;
 
 export interface EarlierOptions {
   readonly ticket: TicketId;
-  /** JSON text of the run that continues them. */
+  /** JSON history of the run whose predecessors are wanted. */
   readonly history: string;
   readonly archive: Pick<Archive, 'historyOf'>;
-  /** Asked for what is not in the archive. Absent or `null`: nobody is. */
+  /** Client for fetching histories that are not archived. If omitted or `null`, only the archive is used. */
   readonly client?: Client | null;
 }
 
-/** Histories of the runs that a ticket went on from: as far back as the archive or the server know them, the oldest first. */
+/**
+ * Returns the histories of a ticket's preceding runs, oldest first, as far back as the archive or the server has them.
+ */
 export async function earlierHistories({ ticket, history, archive, client }: EarlierOptions): Promise<string[]> {
   const found: string[] = [];
   for (let run = continuedRun(parseHistory(history, ticket)); run; ) {
@@ -40,18 +45,21 @@ export async function earlierHistories({ ticket, history, archive, client }: Ear
   return found;
 }
 
-/** The history so far as JSON text that replays; not the same as `JSON.stringify`, which does not. */
+/** Fetches the history so far as replayable JSON text. The output of `JSON.stringify` cannot be replayed. */
 export async function fetchHistoryText(client: Client, workflowId: string, runId?: string): Promise<string> {
   return historyToJSON(await client.workflow.getHandle(workflowId, runId).fetchHistory());
 }
 
-/** Reads a JSON history of `fetchHistoryText`, of the Temporal CLI or of its UI. Throws `MEDIC_HISTORY_UNREADABLE`. */
+/**
+ * Parses a JSON history from `fetchHistoryText`, the Temporal CLI or the Temporal UI. Throws
+ * `MEDIC_HISTORY_UNREADABLE`.
+ */
 export function parseHistory(text: string, source: string): History {
   try {
     const history = historyFromJSON(JSON.parse(text));
     if ((history.events ?? []).length > 0) return history;
   } catch (error) {
-    // The parser quotes the file, line breaks and all.
+    // The parser's message quotes the file, including its line breaks.
     const why = error instanceof SyntaxError ? 'it is no JSON' : (error as Error).message;
     throw new MedicError('MEDIC_HISTORY_UNREADABLE', `${source}: ${why}`);
   }

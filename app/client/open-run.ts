@@ -3,7 +3,9 @@ import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
 
 const DESCRIBE_MS = 8_000;
 
-/** The run in which a ticket is open, also again after it had ended; `null`: the server knows of none. */
+/**
+ * Returns the ID of a ticket's open run, including one that reopened it. Returns `null` if the server knows of none.
+ */
 export async function openRunOf(client: Client, ticket: TicketId): Promise<string | null> {
   const handle = client.workflow.getHandle(ticketWorkflowId(ticket));
   try {
@@ -15,7 +17,10 @@ export async function openRunOf(client: Client, ticket: TicketId): Promise<strin
   }
 }
 
-/** The server knows of no such workflow. Temporal's client is loaded only then: who reads the archive alone does not wait for it. */
+/**
+ * Checks whether an error means that the workflow does not exist. Temporal's client is imported lazily, so archive-only
+ * readers do not wait for it.
+ */
 export async function isNotFound(error: unknown): Promise<boolean> {
   const { WorkflowNotFoundError } = await import('@temporalio/client');
   return error instanceof WorkflowNotFoundError;

@@ -10,11 +10,11 @@ export interface OutboxOptions {
   readonly targets: () => Promise<readonly NotifyTarget[]>;
 }
 
-/** Where a notification is left. Each target is told by a workflow of its own, which outlives this process. */
+/** Queues notifications. Each target is notified by its own workflow, which outlives this process. */
 export interface Outbox {
   /**
-   * Returns when Temporal has it. Leaving the same event again changes nothing. `to` names who is told, whatever they listen
-   * to; absent: whoever listens to the kind.
+   * Returns once Temporal has accepted the notification. Queuing the same event again has no effect. `to` names the
+   * targets regardless of their subscriptions. If it is omitted, all subscribers to this kind are notified.
    */
   leave(notification: Omit<Notification, 'title' | 'next'> & { readonly to?: readonly string[] }): Promise<void>;
 }

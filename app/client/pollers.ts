@@ -1,12 +1,12 @@
 import type { Client } from '@temporalio/client';
 
-/** A poll lasts a minute; a worker that is gone stays listed for five. */
+/** A poll lasts one minute, but a worker that is gone stays listed for five. */
 const POLLED_WITHIN_MS = 75_000;
 
-/** Of `temporal.api.enums.v1.TaskQueueType`. */
+/** Values of `temporal.api.enums.v1.TaskQueueType`. */
 const TYPES = { workflows: 1, activities: 2 } as const;
 
-/** How many workers take tasks of a queue. Temporal answers by itself, whatever the workers do. */
+/** Counts the workers that poll a task queue. The Temporal server answers this without involving the workers. */
 export async function countPollers(client: Client, queue: string, type: keyof typeof TYPES): Promise<number> {
   const { pollers } = await client.workflowService.describeTaskQueue({
     namespace: client.options.namespace,

@@ -17,18 +17,18 @@ const ACTING: readonly string[] = ['remediating', 'undoing'];
 export interface ResetRequest {
   readonly client: Client;
   readonly status: TicketStatus;
-  /** The turn that is done again, from its look at the picture on. */
+  /** The turn to redo, starting from its observation of the cluster state. */
   readonly turn: number;
   readonly hint: Hint;
 }
 
 /**
- * Takes a ticket back to one of its turns, open or closed: what was decided before stands, everything from there on is done
- * again, on facts of today. No earlier approval counts: they are left out, and proposals get ids of their own. Of a
- * closed ticket the earlier signals are left out as well, as the abort that ended it would end it again.
+ * Resets an open or closed ticket to one of its turns. Earlier decisions remain, and everything from that turn onwards
+ * is redone with current facts. Earlier approvals are not reapplied, and proposals get new IDs. For a closed ticket,
+ * earlier signals are also excluded, because the abort that ended it would end it again.
  *
- * @returns the new run's id
- * @throws MedicError `MEDIC_RESET_ACTING` while it acts, `MEDIC_RESET_TURN` if this run has no such turn
+ * @returns The ID of the new run.
+ * @throws MedicError `MEDIC_RESET_ACTING` while the ticket is acting, or `MEDIC_RESET_TURN` if there is no such turn.
  */
 export async function resetTicket({ client, status, turn, hint }: ResetRequest): Promise<string> {
   const { ticket, phase } = status;
@@ -52,7 +52,10 @@ export async function resetTicket({ client, status, turn, hint }: ResetRequest):
   return runId;
 }
 
-/** The desk had closed the ticket; from now on it hears again what belongs to it. Without a desk nobody files anything. */
+/**
+ * Notifies the dispatcher that a closed ticket has reopened, so that the ticket receives its violations again. A
+ * missing dispatcher is ignored, since it opens no tickets.
+ */
 async function tellDesk(client: Client, { ticket, openedAt }: TicketStatus): Promise<void> {
   const reopened: Reopened = { ticket, openedAt };
   try {
@@ -67,11 +70,11 @@ type Event = NonNullable<History['events']>[number];
 interface ResetPoint {
   readonly eventId: Event['eventId'];
   readonly runId: string;
-  /** In a run that the present one continues. */
+  /** True if the point is in a run that precedes the current one. */
   readonly isEarlier: boolean;
 }
 
-/** Looks for the turn in the present run, then in those that it continues. */
+/** Searches for the turn in the current run, and then in the preceding runs. */
 async function resetPoint(client: Client, workflowId: string, turn: number): Promise<ResetPoint> {
   const known: number[] = [];
   let { runId } = await client.workflow.getHandle(workflowId).describe();
@@ -89,8 +92,9 @@ async function resetPoint(client: Client, workflowId: string, turn: number): Pro
 }
 
 /**
- * By turn, the end of the workflow task that looked at the picture in it. Not of the one before it, which opened the turn:
- * the answer of a person may have been taken in that task, and would be lost with it (measured on a real server).
+ * Maps each turn to the end of the workflow task that observed the cluster state in it. The preceding task, which
+ * opened the turn, is not used, because it may have received a person's answer that a reset would lose. This was
+ * confirmed on a real server.
  */
 function turnsOf({ events }: History): Map<number, Event['eventId']> {
   const turns = new Map<number, Event['eventId']>();

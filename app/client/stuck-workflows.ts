@@ -5,19 +5,19 @@ import { allSettled } from './all-settled.js';
 
 export interface StuckOptions {
   readonly client: Client;
-  /** Only workflows of this queue are this Medic's. */
+  /** Only workflows on this queue belong to this Medic instance. */
   readonly taskQueue: string;
 }
 
-/** Tries of one workflow task that are no accident any more. */
+/** Number of attempts at one workflow task after which the failure is no longer considered transient. */
 const TRIES = 3;
 const AT_ONCE = 8;
-/** As many are looked at; more of them would take longer than the look is worth. */
+/** Maximum number of workflows to inspect. Checking more would take longer than it is worth. */
 const AT_MOST = 2_000;
 
 /**
- * Open workflows whose next step fails again and again; the server only repeats it, for ever and in silence. `null`: there is
- * none. It asks the server about each of them: to be called only when something failed.
+ * Finds open workflows whose workflow task keeps failing. The server retries such tasks forever without reporting them.
+ * Returns `null` if there are none. It makes one request per workflow, so call it only after a failure.
  */
 export async function stuckWorkflows({ client, taskQueue }: StuckOptions): Promise<Trouble | null> {
   const turns = inTurns(AT_ONCE);
@@ -35,7 +35,7 @@ export async function stuckWorkflows({ client, taskQueue }: StuckOptions): Promi
   return { about: 'workflows', of: stuck, text: `${title}\n\n${means}` };
 }
 
-/** How often its present task was tried; 0: it has none, or has ended meanwhile. */
+/** Returns the attempt count of a workflow's pending task, or 0 if it has none or has since ended. */
 async function triesOf(client: Client, workflowId: string, runId: string): Promise<number> {
   try {
     const { raw } = await client.workflow.getHandle(workflowId, runId).describe();

@@ -8,14 +8,17 @@ import { isLoopback } from '../../src/host/through-proxy.js';
 
 type Env = Readonly<Record<string, string | undefined>>;
 
-/** A Temporal cluster that is there already. */
+/** An existing Temporal cluster. */
 export interface TemporalPlace {
   /** `host:port` */
   readonly address: string;
   readonly namespace: string;
 }
 
-/** The one that TEMPORAL_ADDRESS and TEMPORAL_NAMESPACE (`default`) name; `null`: Medic brings its own. */
+/**
+ * Returns the cluster named by TEMPORAL_ADDRESS and TEMPORAL_NAMESPACE (default `default`). Returns `null` if no
+ * address is set, in which case Medic starts its own server.
+ */
 export function temporalOf({ TEMPORAL_ADDRESS, TEMPORAL_NAMESPACE }: Env): TemporalPlace | null {
   if (!TEMPORAL_ADDRESS) return null;
   return { address: TEMPORAL_ADDRESS, namespace: TEMPORAL_NAMESPACE || 'default' };
@@ -27,12 +30,13 @@ export interface TemporalSecurity {
 }
 
 /**
- * How the cluster of TEMPORAL_ADDRESS is talked to, by the variables of its own command line: TEMPORAL_API_KEY, TEMPORAL_TLS,
- * TEMPORAL_TLS_SERVER_CA_CERT_PATH, TEMPORAL_TLS_CLIENT_CERT_PATH, TEMPORAL_TLS_CLIENT_KEY_PATH, TEMPORAL_TLS_SERVER_NAME.
- * Any other address is one of our own on loopback, which needs nothing of it.
+ * Returns the security settings for the cluster at TEMPORAL_ADDRESS, from the same variables that the Temporal CLI
+ * uses: TEMPORAL_API_KEY, TEMPORAL_TLS, TEMPORAL_TLS_SERVER_CA_CERT_PATH, TEMPORAL_TLS_CLIENT_CERT_PATH,
+ * TEMPORAL_TLS_CLIENT_KEY_PATH and TEMPORAL_TLS_SERVER_NAME. Any other address is Medic's own loopback server, which
+ * needs none.
  *
- * @throws MedicError `MEDIC_SECRET_MISSING` for a file that cannot be read, `MEDIC_CONFIG_INVALID` for a TEMPORAL_TLS that is
- *   neither yes nor no
+ * @throws MedicError `MEDIC_SECRET_MISSING` if a file cannot be read, or `MEDIC_CONFIG_INVALID` if TEMPORAL_TLS is not
+ *   a boolean.
  */
 export function securityFor(address: string, env: Env): TemporalSecurity {
   if (address !== env.TEMPORAL_ADDRESS) return {};
@@ -42,8 +46,9 @@ export function securityFor(address: string, env: Env): TemporalSecurity {
 }
 
 /**
- * The proxy through which a worker reaches a cluster that is not on this machine, by the variables that gRPC knows: `grpc_proxy`,
- * `https_proxy`, `http_proxy`, `no_proxy`. Clients read them by themselves; the part of a worker that polls does not.
+ * Returns the proxy through which a worker reaches a remote cluster, from gRPC's standard variables: `grpc_proxy`,
+ * `https_proxy`, `http_proxy` and `no_proxy`. Clients read these automatically, but a worker's polling connection does
+ * not.
  */
 export function proxyFor(address: string, env: Env): { readonly proxy?: ProxyConfig } {
   const given = env.grpc_proxy || env.https_proxy || env.http_proxy;

@@ -12,33 +12,39 @@ import { archivedStatus } from './archived-status.js';
 import { isNotFound, openRunOf } from './open-run.js';
 
 export interface TicketBookOptions {
-  /** `null`: Temporal cannot be reached or no instance runs; only the archive is read. */
+  /** If `null`, only the archive is read, because Temporal is unreachable or no instance is running. */
   readonly client: Client | null;
   readonly archive: Archive;
 }
 
-/** Reads tickets wherever they are: open ones by query, closed ones from the archive, which needs no worker. */
+/** Reads open tickets by workflow query, and closed tickets from the archive, which needs no worker. */
 export interface TicketBook {
-  /** `tikv/42`, or `42` when all known tickets are of one subject. Throws `MEDIC_TICKET_UNKNOWN`. */
+  /**
+   * Resolves a ticket ID such as `tikv/42`, or just `42` if all known tickets belong to one subject. Throws
+   * `MEDIC_TICKET_UNKNOWN`.
+   */
   resolve(text: string): Promise<TicketId>;
   list(): Promise<TicketStatus[]>;
-  /** Those whose workflows run, without asking each: their worker may have enough to do. */
+  /** Lists tickets with a running workflow. It avoids querying each one, because their worker may be busy. */
   listRunning(): Promise<TicketRow[]>;
-  /** Those that are not closed, without reading the others. `running`: where somebody else has listed them. */
+  /**
+   * Lists the tickets that are not closed, without reading the others. Pass `running` if the running tickets have
+   * already been listed.
+   */
   listOpen(running?: readonly TicketRow[]): Promise<TicketRow[]>;
-  /** How many there are, open and closed, as far as that is told without reading them. */
+  /** Counts open and closed tickets, as far as that is possible without reading them. */
   count(): Promise<number>;
   status(id: TicketId): Promise<TicketStatus>;
-  /** All that it remembers. */
+  /** Returns the ticket's full state. */
   ticket(id: TicketId): Promise<Ticket>;
-  /** Events after a sequence number. */
+  /** Returns the timeline events after a sequence number. */
   trail(id: TicketId, after?: number): Promise<readonly TrailEvent[]>;
   archived(id: TicketId): Promise<ArchivedTicket | null>;
-  /** The archived history of one of its runs. */
+  /** Returns the archived history of one of a ticket's runs. */
   historyOf(id: TicketId, run: string): Promise<string | null>;
 }
 
-/** A query needs a worker; without one it fails only after half a minute. */
+/** Query timeout. Without a worker, a query would otherwise take 30 seconds to fail. */
 const QUERY_MS = 8_000;
 const QUERIES_AT_ONCE = 64;
 
@@ -50,7 +56,7 @@ export function createTicketBook({ client, archive }: TicketBookOptions): Ticket
     fallback: (a: ArchivedTicket) => T,
   ): Promise<T> {
     const archived = await archive.load(id);
-    // One that was archived may be open again, after a reset.
+    // An archived ticket may be open again after a reset.
     if (archived && !(client && (await openRunOf(client, id)))) return fallback(archived);
     const live = client && (await queryLive<T>(client, id, query, args));
     if (live) return live.value;
@@ -64,7 +70,7 @@ export function createTicketBook({ client, archive }: TicketBookOptions): Ticket
       if (parseTicketId(text)) return text as TicketId;
       if (!/^[1-9][0-9]*$/.test(text)) throw new MedicError('MEDIC_TICKET_UNKNOWN', `\`${text}\` is no ticket id`);
       const known = await book.list();
-      // A number alone means an incident, as long as there is one.
+      // A bare number refers to an incident rather than an agent run, if any incident exists.
       const incidents = known.filter(({ isErrand }) => !isErrand);
       const subjects = new Set((incidents.length > 0 ? incidents : known).map((status) => status.subject));
       const [only] = subjects;
@@ -84,7 +90,7 @@ export function createTicketBook({ client, archive }: TicketBookOptions): Ticket
     },
     async listRunning() {
       const running = client ? await runningTickets(client) : [];
-      // A ticket that a version before this one began says nothing in lists until it moves.
+      // A ticket started by an older version has no memo until its state next changes.
       const rows = running.map(({ id, row }) => turns(async () => row ?? book.status(id).catch(nullIfUnknown)));
       return (await allSettled(rows)).filter((row) => row !== null);
     },
@@ -110,7 +116,10 @@ export function createTicketBook({ client, archive }: TicketBookOptions): Ticket
 
 const byAge = (a: TicketRow, b: TicketRow): number => Number(a.openedAt > b.openedAt) - Number(a.openedAt < b.openedAt);
 
-/** A ticket may end between two questions; one that does not answer must not be missing from a list. */
+/**
+ * Ignores a ticket that disappeared between two requests. Other errors are rethrown, so that an unresponsive ticket is
+ * not silently left out of a list.
+ */
 function nullIfUnknown(error: unknown): null {
   if (error instanceof MedicError && error.code === 'MEDIC_TICKET_UNKNOWN') return null;
   throw error;
@@ -146,7 +155,7 @@ async function runningTickets(client: Client): Promise<RunningTicket[]> {
   return running.filter(({ id }) => parseTicketId(id));
 }
 
-/** Every ticket that the server still knows, and whether one of its runs is open. */
+/** Lists every ticket that the server still knows, and whether it has an open run. */
 async function listedTickets(client: Client): Promise<Map<TicketId, boolean>> {
   const listed = new Map<TicketId, boolean>();
   for await (const { workflowId, status } of client.workflow.list({ query: 'WorkflowType = "ticket"' })) {

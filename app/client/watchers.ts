@@ -5,19 +5,19 @@ import { inTurns } from '../../src/util/in-turns.js';
 import { patrolId, WORKFLOWS } from '../../workflows/contract.js';
 import { allSettled } from './all-settled.js';
 
-/** Who watches a subject, by the word of Temporal. */
+/** The worker that monitors a subject, according to Temporal. */
 export interface Watcher {
   readonly subject: string;
-  /** Process and machine, `4711@east-1`; `null`: nobody watches it. */
+  /** The worker's PID and host, such as `4711@east-1`. `null` if no worker is monitoring the subject. */
   readonly by: string | null;
-  /** Since when that is so; `null`: not known. */
+  /** Time at which this state began, or `null` if unknown. */
   readonly since: Instant | null;
 }
 
 const { PENDING_ACTIVITY_STATE_STARTED: STARTED } = proto.temporal.api.enums.v1.PendingActivityState;
 const AT_ONCE = 32;
 
-/** Of all subjects that have a patrol, by name. Throws what the client throws. */
+/** Returns the watchers of all subjects that have a monitor workflow, sorted by name. Propagates client errors. */
 export async function readWatchers(client: Client, taskQueue: string): Promise<readonly Watcher[]> {
   const subjects: string[] = [];
   const query = `WorkflowType = "${WORKFLOWS.patrol}" AND ExecutionStatus = "Running" AND TaskQueue = "${taskQueue}"`;
@@ -26,13 +26,13 @@ export async function readWatchers(client: Client, taskQueue: string): Promise<r
   return watchersOf(client, subjects.sort());
 }
 
-/** Of these subjects, in their order. */
+/** Returns the watchers of these subjects, in the same order. */
 export function watchersOf(client: Client, subjects: readonly string[]): Promise<readonly Watcher[]> {
   const turns = inTurns(AT_ONCE);
   return allSettled(subjects.map((subject) => turns(() => watcherOf(client, subject))));
 }
 
-/** The one long activity of its patrol is the watch. */
+/** Finds a subject's watcher from the watch activity, which is its monitor workflow's only long-running activity. */
 async function watcherOf(client: Client, subject: string): Promise<Watcher> {
   const { raw } = await client.workflow.getHandle(patrolId(subject)).describe();
   const [watch] = raw.pendingActivities ?? [];

@@ -3,7 +3,9 @@ import { agentFile } from '../../src/config/agent.js';
 import { readConfigText } from '../../src/config/yaml-file.js';
 import { packageRoot } from '../../src/util/package-root.js';
 
-/** Absolute paths of the versioned content that this package ships: who works, who thinks, what may run and what it may cost. */
+/**
+ * Absolute paths of the versioned files that this package ships: the agent, models, system prompt, policy and budget.
+ */
 export interface ContentFiles {
   readonly policyFile: string;
   readonly budgetFile: string;
@@ -23,10 +25,13 @@ export function contentFiles(): ContentFiles {
   };
 }
 
-/** Where all agents lie, a folder each. */
+/** Returns the directory that contains all agents, with one folder each. */
 export const agentsFolder = (): string => join(packageRoot(), 'agents');
 
-/** What a prompt takes the place of: only an agent names its actions. Throws `MEDIC_CONFIG_*` for one that cannot be read. */
+/**
+ * Determines which file a custom prompt replaces. It is an agent if it lists actions, and otherwise the system prompt.
+ * Throws `MEDIC_CONFIG_*` if it cannot be read.
+ */
 export async function contentWith(prompt: string): Promise<Partial<ContentFiles>> {
   const { text } = await readConfigText(agentFile(prompt));
   const [, head = ''] = text.split(/^---$/m);

@@ -6,11 +6,11 @@ import type { HostSettings } from '../../src/subject/settings.js';
 
 export interface WayDeps {
   readonly path: string;
-  /** Of whoever started this: `ssh` needs its HOME and its agent. */
+  /** Environment of the user who started Medic. `ssh` needs its HOME and SSH agent. */
   readonly env: Readonly<Record<string, string | undefined>>;
 }
 
-/** How commands get to a host of medic.yaml; `null`: they do not. */
+/** Creates the transport for a host in medic.yaml. Returns `null` if the host has none. */
 export function wayTo({ name, address, transport, ssh }: HostSettings, { path, env }: WayDeps): Host | null {
   const kept = Object.fromEntries(
     ['HOME', 'USER', 'SSH_AUTH_SOCK'].flatMap((key) => (env[key] === undefined ? [] : [[key, env[key]]])),
@@ -25,13 +25,13 @@ export function wayTo({ name, address, transport, ssh }: HostSettings, { path, e
   }
 }
 
-/** Elsewhere than on Linux nobody tells what a command takes. */
+/** Supervises local commands only on Linux, because their resource usage cannot be measured elsewhere. */
 const ofThisMachine = (from: LocalHost): Host =>
   process.platform === 'linux'
     ? createSupervisedHost({ name: from.name, enter: 'bash --noprofile --norc', from, explain: (words) => words })
     : from;
 
-/** Those hosts that can be asked, by name. */
+/** Returns the hosts that have a transport, by name. */
 export function openHosts(hosts: readonly HostSettings[], env: WayDeps['env']): ReadonlyMap<string, Host> {
   const path = env.PATH || '/usr/bin:/bin';
   const ways = hosts.map((host) => [host.name, wayTo(host, { path, env })] as const);

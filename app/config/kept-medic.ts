@@ -2,14 +2,14 @@ import { NOBODY } from '../../src/policy/authority.js';
 import { loadMedic, type MedicConfig } from './medic.js';
 
 export interface KeptMedicOptions {
-  /** `null`: there is none. */
+  /** Path of medic.yaml, or `null` if there is none. */
   readonly file: string | null;
   readonly warn: (why: string) => void;
 }
 
 /**
- * The medic.yaml in force, read anew each time. A file that is being edited, and cannot be read for a moment, holds up no
- * ticket: what it said before holds still.
+ * Returns a function that rereads medic.yaml on each call. If the file is temporarily unreadable, such as during an
+ * edit, it returns the last valid configuration so that no ticket is blocked.
  */
 export function keptMedic({ file, warn }: KeptMedicOptions): () => Promise<MedicConfig> {
   let kept: MedicConfig = { notify: [], authority: NOBODY, waits: { escalation: [] }, subjects: [] };

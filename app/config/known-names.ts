@@ -7,7 +7,9 @@ import { agentsFolder } from './content.js';
 
 let known: Promise<KnownNames> | undefined;
 
-/** What configuration files may name and is no setting itself: the catalogue of actions, the agents, the subject of a lab. */
+/**
+ * Returns the names that configuration files may refer to: catalogue actions, agents, subject types and lab subjects.
+ */
 export function knownNames(): Promise<KnownNames> {
   known ??= readNames();
   return known;
@@ -16,7 +18,7 @@ export function knownNames(): Promise<KnownNames> {
 async function readNames(): Promise<KnownNames> {
   const types = SUBJECT_TYPES.map(({ name }) => name);
   const subjects: Awaited<ReturnType<KnownType['knowledge']>>[] = [];
-  // One after the other: they share much of their code.
+  // Load sequentially, because they share much of their code.
   for (const type of KNOWN_TYPES) subjects.push(await type.knowledge());
   return {
     subjects: KNOWN_TYPES.map(({ name }) => name),

@@ -7,12 +7,12 @@ import { APPROVABLE, type Authority, type Grant } from '../../src/policy/authori
 import type { FleetSubject } from './subject.js';
 
 interface Names extends Authority {
-  /** With absolute paths. */
+  /** The subjects, with absolute file paths. */
   readonly subjects: readonly FleetSubject[];
   readonly deploys?: readonly DeployRule[];
 }
 
-/** All that medic.yaml names and that stands elsewhere, in it or beside it. */
+/** Lists every reference in medic.yaml to something defined elsewhere, inside or outside the file. */
 export function namesInMedic(
   { people, roles, anonymous, autonomy, subjects, deploys = [] }: Names,
   known: KnownNames,

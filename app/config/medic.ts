@@ -37,30 +37,30 @@ export const Medic = z
 
 export interface MedicConfig {
   readonly notify: readonly NotifyTarget[];
-  /** Who may answer, and how much runs without an answer. */
+  /** The approvers, and the autonomy level that determines what runs without approval. */
   readonly authority: Authority;
   readonly waits: WaitsConfig;
-  /** The clusters under care; none: the lab of the home. */
+  /** The monitored clusters. If empty, the lab in the home directory is monitored. */
   readonly subjects: readonly FleetSubject[];
-  /** Absent: no alerts are taken. */
+  /** If omitted, no alerts are accepted. */
   readonly intake?: IntakeConfig;
-  /** Absent: `knowledge/` beside the file, and nothing is published elsewhere. */
+  /** If omitted, `knowledge/` next to the file is used and no external publishing target is set. */
   readonly knowledge?: KnowledgeConfig;
-  /** What can be asked beside any service. Those of a subject hold for it alone. */
+  /** Additional data sources for all services. A subject's own tools apply only to that subject. */
   readonly tools?: ToolsConfig;
-  /** What deploys are held against. Absent: nothing. */
+  /** Objectives for verifying deploys. If omitted, there are none. */
   readonly deploys?: readonly DeployRule[];
-  /** What is read all the same, and should be written in another way or not at all. */
+  /** Warnings about settings that were accepted but should be rewritten or removed. */
   readonly warnings?: readonly string[];
 }
 
 /**
- * Loads `medic.yaml`, which belongs to the people of one installation. Without the file nobody is told, nobody is known,
- * and only the lab of the home is cared for.
+ * Loads an installation's `medic.yaml`. Without the file there are no notification targets or known people, and only
+ * the lab in the home directory is monitored.
  *
- * @param path - `null`: there is none
- * @param known - what else its names are told by
- * @throws MedicError `MEDIC_CONFIG_*` with file, line and column
+ * @param path - `null` if there is no file.
+ * @param known - Externally defined names to check references against.
+ * @throws MedicError `MEDIC_CONFIG_*` with file, line and column.
  */
 export async function loadMedic(path: string | null, known: KnownNames = {}): Promise<MedicConfig> {
   if (path === null || !existsSync(path))
@@ -68,9 +68,11 @@ export async function loadMedic(path: string | null, known: KnownNames = {}): Pr
   return parseMedic({ path, text: (await readConfigText(path)).text }, known);
 }
 
-/** The text of a medic.yaml, whose files are named from the folder of `path`. Throws `MEDIC_CONFIG_*`. */
+/**
+ * Parses the text of a medic.yaml. File paths are resolved relative to the folder of `path`. Throws `MEDIC_CONFIG_*`.
+ */
 export function parseMedic(text: YamlText, known: KnownNames = {}): MedicConfig {
-  // The repository of a deploy is a name, and no file.
+  // A deploy's `repository` is a name, so it must not be resolved as a path.
   const { deploys, ...places } = parseYaml(text, Medic);
   const { value, warnings: ofFiles } = placeFiles(places, text.path);
   const warnings = [
@@ -79,7 +81,7 @@ export function parseMedic(text: YamlText, known: KnownNames = {}): MedicConfig 
     ...checkNames(text, namesInMedic({ ...value, deploys }, known)),
   ];
   const { notify, waits, subjects: named, intake, knowledge, tools, ...rest } = value;
-  // What is said of all holds for each that says nothing else.
+  // Global tools apply to every subject that does not override them.
   const subjects = tools ? named.map((subject) => ({ ...subject, tools: { ...tools, ...subject.tools } })) : named;
   return {
     notify: notify.map((target) => ({ ...target, on: target.on ?? usualKinds(target) })),

@@ -6,7 +6,7 @@ import { keptIn } from '../worker/subject-memory.js';
 import { knownNames } from './known-names.js';
 import { loadMedic } from './medic.js';
 
-/** By what a command on a host is classified, and where that is. */
+/** A host, and the rules for classifying commands on it. */
 export interface OfflineRules {
   readonly host: string;
   readonly rules: Rules;
@@ -14,13 +14,14 @@ export interface OfflineRules {
 
 export interface Where {
   readonly home: string;
-  /** `null`: there is no medic.yaml. */
+  /** Path of medic.yaml, or `null` if there is none. */
   readonly config: string | null;
 }
 
 /**
- * The rules for each host, as a worker would have them, without asking anybody: of its subject those members are known that
- * medic.yaml names, or that were found before. Without a host it is the first one of the first subject; without a subject, the lab.
+ * Builds each host's classification rules as a worker would, without contacting anything. Only members that medic.yaml
+ * lists or that were discovered earlier are known. The host defaults to the first host of the first subject, or to the
+ * lab if there are no subjects.
  */
 export async function offlineRules({ home, config }: Where): Promise<(host: string | undefined) => OfflineRules> {
   const { subjects } = await loadMedic(config, await knownNames());

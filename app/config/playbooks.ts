@@ -13,13 +13,16 @@ import { packageRoot } from '../../src/util/package-root.js';
 type Env = Readonly<Record<string, string | undefined>>;
 
 export interface PlaybookPlace {
-  /** Of its subject. */
+  /** The subject type. */
   readonly type: string;
-  /** The team's own; absent: only those that come with Medic. */
+  /** Folder of the team's own playbooks. If omitted, only the built-in ones are used. */
   readonly folder: string | undefined;
 }
 
-/** Playbooks for one type of subjects, the team's own first. One of them takes the place of a shipped one of its name. */
+/**
+ * Returns the playbooks for a subject type, with the team's own first. A team playbook replaces a built-in one of the
+ * same name.
+ */
 export async function installedPlaybooks({ type, folder }: PlaybookPlace): Promise<readonly LoadedPlaybook[]> {
   const own = folder === undefined ? [] : await loadPlaybooks(folder);
   const shipped = await shippedPlaybooks();
@@ -29,13 +32,16 @@ export async function installedPlaybooks({ type, folder }: PlaybookPlace): Promi
 
 let shipped: Promise<readonly LoadedPlaybook[]> | undefined;
 
-/** Those that come with Medic. They do not change while it runs, and a worker may care for hundreds of subjects. */
+/**
+ * Returns the built-in playbooks. They are cached, because they do not change at run time and a worker may monitor
+ * hundreds of subjects.
+ */
 function shippedPlaybooks(): Promise<readonly LoadedPlaybook[]> {
   shipped ??= loadPlaybooks(join(packageRoot(), 'playbooks'), true);
   return shipped;
 }
 
-/** A subject with the playbooks that any of its type has: as the worker of a lab knows it. */
+/** Adds the built-in playbooks that need no Ansible to a subject, as a lab's worker does. */
 export async function withShipped(subject: Subject<unknown>, type: string): Promise<Subject<unknown>> {
   const all = await installedPlaybooks({ type, folder: undefined });
   const usable = all.filter(({ projects }) => projects.size === 0);
@@ -45,7 +51,7 @@ export async function withShipped(subject: Subject<unknown>, type: string): Prom
   );
 }
 
-/** Where a private Ansible lies, and copies of what plays load: the user's cache. */
+/** Returns the folder in the user's cache for the private Ansible installation and the copies of plays. */
 export function playbookCache({ XDG_CACHE_HOME = '', HOME = '/' }: Env): string {
   return join(isAbsolute(XDG_CACHE_HOME) ? XDG_CACHE_HOME : join(HOME, '.cache'), 'medic', 'ansible');
 }
@@ -61,7 +67,10 @@ export interface EquipDeps {
   readonly warn: (why: string) => void;
 }
 
-/** A subject with its playbooks among the actions. Plays need an Ansible; without one they are left out, and that is told. */
+/**
+ * Adds a subject's playbooks to its actions. If Ansible is missing, playbooks with plays are skipped, with a warning
+ * for the team's own.
+ */
 export async function equip(open: OpenSubject, place: PlaybookPlace, deps: EquipDeps): Promise<OpenSubject> {
   const all = await installedPlaybooks(place);
   const needAnsible = all.filter(({ projects }) => projects.size > 0);
@@ -75,7 +84,7 @@ export async function equip(open: OpenSubject, place: PlaybookPlace, deps: Equip
   return { ...open, subject: withPlaybooks(open.subject, ready), hosts };
 }
 
-/** With its plays ready to run for these hosts. */
+/** Prepares a playbook's plays to run on these hosts. */
 async function readyPlaybook(playbook: LoadedPlaybook, { env, hosts }: EquipDeps): Promise<ReadyPlaybook> {
   const folder = join(playbookCache(env), 'plays');
   const plays = new Map<string, ReadyPlay>();
@@ -84,6 +93,6 @@ async function readyPlaybook(playbook: LoadedPlaybook, { env, hosts }: EquipDeps
   return { playbook, plays };
 }
 
-/** This machine, for plays. */
+/** Creates the local host on which plays are run. */
 export const hereWith = ({ bin }: Ansible, env: Env): Host =>
   createOwnHost({ env, first: [bin], also: { ANSIBLE_NOCOLOR: '1' } });

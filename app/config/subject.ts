@@ -10,7 +10,7 @@ import type { SubjectSettings } from '../../src/subject/settings.js';
 import { SUBJECT_TYPES } from '../../subjects/registry.js';
 
 const ADDRESS = 'must be a host name or an IP address';
-/** An IPv6 address may stand in the brackets that it has before a port. */
+/** An IPv6 address may be in brackets, as it is written before a port. */
 const Address = z
   .string()
   .transform((text) => text.replace(/^\[(.*)\]$/, '$1'))
@@ -18,16 +18,16 @@ const Address = z
 
 const Ssh = z
   .strictObject({
-    /** When it is not the one by which members are addressed. */
+    /** The SSH address, if it differs from the one that cluster members use. */
     address: Address.optional(),
     port: z.int().min(1).max(65_535).optional(),
     user: z
       .string()
       .regex(/^[A-Za-z0-9_][^\s]*$/, { error: 'must be the name of a user' })
       .optional(),
-    /** The file of a private key, beside those that `ssh` tries by itself. */
+    /** A private key file, in addition to those that `ssh` tries by default. */
     identity: z.string().min(1).optional(),
-    /** A configuration of `ssh` in place of the user's own (`ssh -F`): known hosts, jump hosts and all the rest. */
+    /** An SSH config file to use instead of the user's (`ssh -F`), for known hosts, jump hosts and other settings. */
     config: z.string().min(1).optional(),
   })
   .describe('the way by ssh');
@@ -35,20 +35,20 @@ const Ssh = z
 const Host = z
   .strictObject({
     name: name('kv-1'),
-    /** As PD and the stores are addressed, without a port; where `ssh` connects to. */
+    /** The address that PD and the stores use, without a port. `ssh` also connects to it. */
     address: Address,
     transport: z.enum(['none', 'local', 'ssh']).default('none'),
-    /** What the user's own configuration of `ssh` does not say. */
+    /** Settings that the user's own SSH config does not provide. */
     ssh: Ssh.optional(),
-    /** Units of its service manager, like `tikv-20160`. */
+    /** The host's service units, such as `tikv-20160`. */
     services: z
       .array(z.string().regex(/^[A-Za-z0-9_][A-Za-z0-9_.@-]*$/, { error: 'must be the name of a unit or a container' }))
       .default([]),
-    /** Units are started by `sudo -n`, for a user that is not root. */
+    /** Starts units with `sudo -n`, for a non-root user. */
     sudo: z.boolean().default(false),
-    /** Whose service manager runs the units: that of the system, or that of the user who looks at them. */
+    /** The systemd instance that runs the units: the system's, or that of the connecting user. */
     systemd: z.enum(['system', 'user']).optional(),
-    /** The services are containers of this engine. */
+    /** The container engine, if the services run as containers. */
     containers: z.enum(['docker', 'podman']).optional(),
   })
   .refine(({ systemd, containers }) => !(systemd && containers), {
@@ -67,22 +67,22 @@ const COMMON = {
     error: 'is kept for labs that Medic made itself',
   }),
   autonomy: z.enum(AUTONOMY).default('observe'),
-  /** The file with what is pre-approved; its own environment and autonomy do not count here. */
+  /** Policy file with the pre-approved actions. Its own environment and autonomy are ignored here. */
   policy: z.string().min(1).optional(),
-  /** The folder with the team's own playbooks. */
+  /** Folder with the team's playbooks. */
   playbooks: z.string().min(1).optional(),
   hosts: z.array(Host).default([]).superRefine(differ),
   source: Source.optional(),
   tools: Tools.optional(),
 };
 
-/** What medic.yaml says of a service that Medic did not make, as far as all types have it. */
+/** The medic.yaml settings of an existing service that are common to all subject types. */
 export interface FleetSubject extends SubjectSettings {
   readonly environment: string;
   readonly autonomy: Autonomy;
   readonly policy?: string;
   readonly playbooks?: string;
-  /** What can be asked about it beside itself. */
+  /** Additional data sources for this subject. */
   readonly tools?: ToolsConfig;
 }
 
@@ -100,10 +100,10 @@ const Subject = z.discriminatedUnion('type', [
   ...others,
 ]) as unknown as z.ZodType<FleetSubject>;
 
-/** `subjects` of medic.yaml: the services under care. */
+/** The `subjects` section of medic.yaml: the monitored services. */
 export const Subjects = z.array(Subject).default([]).superRefine(differ);
 
-/** A subject that stands in no file; words that say what is wrong with it, if something is. */
+/** Validates a subject that does not come from a file. Returns an error message if it is invalid. */
 export function parseSubject(described: object): FleetSubject | string {
   const result = Subject.safeParse(described, { error: (issue) => phrase(issue, new Map()) });
   if (result.success) return result.data;

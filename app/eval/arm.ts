@@ -13,7 +13,10 @@ export interface Assignment {
   readonly arm: Arm;
 }
 
-/** Who cares for the service in a trial, and the trial as it is played: one that was recorded hits again what it hit. */
+/**
+ * Returns the operator for a trial and the trial to run. A replayed trial reuses the recorded seed, so it hits the same
+ * target.
+ */
 export async function assign(trial: Trial, { home, files, arm }: Assignment): Promise<[Operator, Trial]> {
   const folder = files.folderOf(trial);
   switch (arm.operator) {
@@ -34,7 +37,7 @@ export async function assign(trial: Trial, { home, files, arm }: Assignment): Pr
   }
 }
 
-/** The first time that a fault is tried repeats the first one that was recorded with it, and so on. */
+/** Finds the recording to replay. The nth trial of a fault replays the nth recorded trial of that fault. */
 function recordingFor(trial: Trial, { home, files, arm }: Assignment): { seed: number; thoughtIn: string } {
   const [campaign = '', of = ''] = arm.answersOf?.split('/') ?? [];
   const recorded = openCampaign(home, campaign);

@@ -12,7 +12,7 @@ const SHARE = 'must be a share like `20%`, below 100%';
 
 const Arm = z
   .strictObject({
-    /** Absent: as its operator. */
+    /** Defaults to the name of the operator. */
     name: name('claude-small').optional(),
     operator: z.enum(['none', 'rules', 'claude', 'recorded']),
     model: z.string().min(1).optional(),
@@ -53,9 +53,9 @@ const CampaignFile = z
     }),
     arms: z.array(Arm).min(1).superRefine(differ),
     withoutFault: Share.default(0.2),
-    /** Faults beside those above that pass by themselves. */
+    /** Share of trials with additional faults that clear by themselves. */
     transients: Share.default(0),
-    /** The same, of those that look like one above and are another. */
+    /** Share of trials with different faults that resemble one of the listed faults. */
     lookalikes: Share.default(0),
     demand: z.enum(['steady', 'growing', 'hot-key']).default('steady'),
     parallel: z.int().min(1).max(16).default(1),
@@ -64,16 +64,16 @@ const CampaignFile = z
   })
   .describe('a campaign');
 
-/** What can be tried with one kind of service, by name. */
+/** The names of the faults and decoys available for one service type. */
 export interface KnownFaults {
   readonly faults: readonly string[];
   readonly decoys: Readonly<Record<Campaign['lab'], Decoys>>;
 }
 
 /**
- * Reads a campaign. Throws `MEDIC_CONFIG_*` with line and column.
+ * Parses a campaign. Throws `MEDIC_CONFIG_*` with line and column.
  *
- * @param known - by kind of service
+ * @param known - Available faults, keyed by service type.
  */
 export function parseCampaign(text: YamlText, known: ReadonlyMap<string, KnownFaults>): Campaign {
   const checked = CampaignFile.superRefine(({ subject, faults, lab, programs }, context) => {

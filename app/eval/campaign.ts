@@ -15,17 +15,20 @@ export interface CampaignOptions {
   readonly report: (event: ChildEvent) => void;
 }
 
-/** A campaign under way, with a Temporal and a worker of its own. */
+/** A running campaign, with its own Temporal server and worker. */
 export interface RunningCampaign {
   readonly uiUrl: string;
   readonly ended: Promise<void>;
-  /** Ends everything; the campaign goes on where it was when it is run again. */
+  /** Stops all processes. Running the campaign again resumes it where it stopped. */
   stop(): Promise<void>;
 }
 
 const PORTS = { temporal: 7333, ui: 8333, metrics: 9564 };
 
-/** Begins a campaign, or goes on with it. Throws as `onFoundation` does; another one may not run on this home. */
+/**
+ * Starts or resumes a campaign. Only one campaign can run in a home directory at a time. Throws the same errors as
+ * `onFoundation`.
+ */
 export const runCampaign = ({ home, files, report }: CampaignOptions): Promise<RunningCampaign> =>
   onFoundation({ home: evalHome(home), report }, async ({ instance, supervisor, port, close }) => {
     const stage = prepareStage(instance.home, 'kept');
@@ -35,7 +38,8 @@ export const runCampaign = ({ home, files, report }: CampaignOptions): Promise<R
       metrics: PORTS.metrics,
     };
     const { name, parallel = 1 } = files.campaign;
-    // Of its own: one that was ended earlier waits in the same Temporal.
+    // Each campaign has its own task queue, because a previously stopped campaign may still be pending in the same
+    // Temporal server.
     const taskQueue = `medic-eval-${name}`;
     const address = `127.0.0.1:${ports.temporal}`;
     const { client, connection } = await startTemporal(supervisor, { stage, address, ports, report });
@@ -58,7 +62,7 @@ export const runCampaign = ({ home, files, report }: CampaignOptions): Promise<R
     const input: CampaignInput = { name, parallel, trials: files.trials.map(wordsOf) };
     await client.workflow.start(WORKFLOWS.campaign, {
       ...{ workflowId: campaignId(name), taskQueue, args: [input] },
-      // One that was ended in the middle would first wait for its runner. What has a record is not tried again.
+      // An interrupted workflow would first wait for its old worker. Trials that already have a record are not rerun.
       workflowIdConflictPolicy: 'TERMINATE_EXISTING',
       staticSummary: `${files.trials.length} trials of ${files.campaign.subject}`,
     });
@@ -78,8 +82,8 @@ const LOOK_EVERY_MS = 1_000;
 const LOOK_MS = 5_000;
 
 /**
- * Looks again and again, as it takes hours: a server that is silent for a while, or starts again, ends no campaign. Once stopped it
- * never ends, and asks no more: a call that is tried again throws on a connection that is closed.
+ * Polls until the campaign ends. This takes hours, so it tolerates a server that is briefly unresponsive or restarts.
+ * After `stop`, `ended` never resolves and polling stops, because a retried call would throw on the closed connection.
  */
 function waitFor(client: Client, workflowId: string): { readonly ended: Promise<void>; stop(): Promise<void> } {
   const handle = client.workflow.getHandle(workflowId);

@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { lastLook } from '../../chaos/last-look.js';
 import type { Site } from './site.js';
 
-/** What a service is, and the processes that it runs as. */
+/** A snapshot of a service's state and the PIDs of its processes. */
 export interface State {
   readonly text: string;
   readonly pids: ReadonlyMap<string, number | null>;
 }
 
-/** Of differences that people read; the states themselves are kept whole. */
+/** Maximum number of difference lines shown to the user. The snapshots themselves are stored in full. */
 export const MOST_LINES = 20;
 const RESTARTED = ' runs as another process';
 const SETTLED_WITHIN_MS = { fast: 45_000, real: 180_000 };
@@ -20,7 +20,7 @@ async function stateOf({ kind, lab }: Pick<Site, 'kind' | 'lab'>): Promise<State
   return { text, pids: new Map(nodes.map(({ name, pid }) => [name, pid])) };
 }
 
-/** Also writes it down: `name` is a moment of the trial in this folder. */
+/** Takes a snapshot and saves it in the trial's folder. `name` identifies the stage of the trial. */
 export async function keepState(site: Pick<Site, 'kind' | 'lab'>, folder: string, name: string): Promise<State> {
   const state = await stateOf(site);
   const states = join(folder, 'state');
@@ -30,8 +30,8 @@ export async function keepState(site: Pick<Site, 'kind' | 'lab'>, folder: string
 }
 
 /**
- * What differs from before although nothing is wrong any more: lines of its state, and processes of others than were hit. Waits
- * while it settles.
+ * Waits for the service to settle after the fault is gone, then returns the remaining differences: changed snapshot
+ * lines and restarts of processes that the fault did not target.
  */
 export async function changesSince(before: State, site: Site, hit: readonly string[]): Promise<readonly string[]> {
   const look = () =>
@@ -39,7 +39,7 @@ export async function changesSince(before: State, site: Site, hit: readonly stri
       (now) => differences(before, now, hit),
       (error: Error) => [error.message],
     );
-  // A process that was started again will not be the old one any more.
+  // A restarted process never gets its old PID back, so there is no point in waiting.
   const isSettled = (changes: readonly string[]) =>
     changes.length === 0 || changes.some((one) => one.endsWith(RESTARTED));
   const found = await lastLook(look, isSettled, {
@@ -49,7 +49,7 @@ export async function changesSince(before: State, site: Site, hit: readonly stri
   return found.slice(0, MOST_LINES);
 }
 
-/** Lines of its state, and processes of others than were hit. */
+/** Lists changed snapshot lines and restarts of processes that the fault did not target. */
 export function differences(before: State, now: State, hit: readonly string[]): readonly string[] {
   const restarted = [...before.pids].filter(([name, pid]) => !hit.includes(name) && now.pids.get(name) !== pid);
   const [old, new_] = [before.text.split('\n'), now.text.split('\n')];

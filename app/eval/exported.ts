@@ -9,7 +9,7 @@ import type { Conditions, Prompts } from './files.js';
 import { type Campaign, planTrials } from './scoring/campaign.js';
 import type { TrialRecord } from './scoring/record.js';
 
-/** What `medic eval export` prints of a campaign, but for its scores, which follow from the trials. */
+/** The output of `medic eval export` for a campaign, except for the scores, which are derived from the trials. */
 export interface Exported {
   readonly campaign: Campaign;
   readonly conditions: Conditions;
@@ -17,12 +17,12 @@ export interface Exported {
   readonly trials: readonly TrialRecord[];
 }
 
-/** A thousand trials take a tenth of it. */
+/** Maximum file size. A thousand trials take about 10% of this. */
 const MOST_MIB = 64;
 
 const Share = z.number().min(0).max(1);
 
-/** As far as the plan follows from it, and names of folders. */
+/** Validates only the fields that determine the trial plan or are used as folder names. */
 const File = z.object({
   kind: z.literal('evaluation'),
   value: z.object({
@@ -41,7 +41,10 @@ const File = z.object({
   }),
 });
 
-/** Throws `MEDIC_EVAL_UNREADABLE`, also for a file whose trials are not those that its campaign plans. */
+/**
+ * Reads an exported campaign. Throws `MEDIC_EVAL_UNREADABLE` if the file cannot be read or its trials do not match the
+ * campaign's plan.
+ */
 export async function readExported(file: string): Promise<Exported> {
   const refuse = (why: string): never => {
     throw new MedicError('MEDIC_EVAL_UNREADABLE', `${file}: ${why}`);

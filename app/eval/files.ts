@@ -5,7 +5,7 @@ import { MedicError } from '../../src/domain/errors.js';
 import { type Arm, type Campaign, planTrials, type Trial } from './scoring/campaign.js';
 import type { TrialRecord } from './scoring/record.js';
 
-/** Under what a campaign is run. */
+/** The environment in which a campaign runs. */
 export interface Conditions {
   readonly begun: string;
   readonly medic: string;
@@ -13,22 +13,25 @@ export interface Conditions {
   readonly node: string;
 }
 
-/** A campaign as it is kept in `<home>/eval/<name>`: what is planned, and a folder for each trial. */
+/** A campaign stored in `<home>/eval/<name>`: its plan and one folder per trial. */
 export interface CampaignFiles {
   readonly campaign: Campaign;
   readonly conditions: Conditions;
   readonly trials: readonly Trial[];
-  /** What the arms' own prompts say. */
+  /** Returns the text of the arms' custom prompts. */
   prompts(): Prompts;
-  /** The copy of an arm's prompt that was made when the campaign began; `null`: it has none of its own. */
+  /**
+   * Returns the path of the copy of an arm's prompt that was made when the campaign started, or `null` if the arm has
+   * no custom prompt.
+   */
   promptOf(arm: Arm): string | null;
-  /** Where a trial leaves its tickets and their evidence. */
+  /** Returns the folder in which a trial stores its tickets and their evidence. */
   folderOf(trial: Trial): string;
   recordOf(trial: Trial): TrialRecord | null;
-  /** Those that have ended, in their order. */
+  /** Returns the records of the finished trials, in trial order. */
   records(): readonly TrialRecord[];
   save(record: TrialRecord): void;
-  /** Trials that said nothing are open again, but for those that no lab can have. */
+  /** Marks invalid trials to be run again, except those whose fault no lab can support. */
   reopenVoids(): void;
 }
 
@@ -36,7 +39,7 @@ const FILE = 'campaign.json';
 
 export const evalHome = (home: string): string => join(home, 'eval');
 
-/** Names of all campaigns of a home. */
+/** Lists the names of all campaigns in a home directory. */
 export function campaignNames(home: string): readonly string[] {
   const folder = evalHome(home);
   if (!existsSync(folder)) return [];
@@ -45,10 +48,10 @@ export function campaignNames(home: string): readonly string[] {
     .sort();
 }
 
-/** What prompts of their own say, by the names of the arms that have one. */
+/** Text of the custom prompts, by arm name. */
 export type Prompts = Readonly<Record<string, string>>;
 
-/** Throws `MEDIC_EVAL_EXISTS`. */
+/** Creates a campaign's folder. Throws `MEDIC_EVAL_EXISTS` if the campaign already exists. */
 export function createCampaign(
   home: string,
   campaign: Campaign,
@@ -64,7 +67,7 @@ export function createCampaign(
   return openCampaign(home, campaign.name);
 }
 
-/** Throws `MEDIC_EVAL_UNKNOWN`. */
+/** Opens a stored campaign. Throws `MEDIC_EVAL_UNKNOWN` if it does not exist. */
 export function openCampaign(home: string, name: string): CampaignFiles {
   const folder = join(evalHome(home), name);
   if (!campaignNames(home).includes(name)) throw new MedicError('MEDIC_EVAL_UNKNOWN', `there is no campaign ${name}`);
@@ -90,7 +93,7 @@ export function openCampaign(home: string, name: string): CampaignFiles {
   };
 }
 
-/** Its own name has to be kept: it stands in it. */
+/** Returns the path of a prompt's copy. The file must keep its name, because the name also appears in its content. */
 const promptFile = (folder: string, arm: string, prompt: string): string =>
   join(folder, 'prompts', arm, `${agentName(prompt)}.md`);
 
@@ -104,7 +107,7 @@ const read = <T>(file: string): T => JSON.parse(readFileSync(file, 'utf8')) as T
 const write = (folder: string, name: string, value: unknown): void =>
   writeText(join(folder, name), `${JSON.stringify(value, undefined, 2)}\n`);
 
-/** In place at once: whoever is killed leaves all of it or nothing. */
+/** Writes a file atomically, so that a killed process never leaves it partly written. */
 function writeText(file: string, text: string): void {
   mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
   writeFileSync(`${file}.new`, text, { mode: 0o600 });

@@ -8,24 +8,27 @@ import { deskId, QUERIES, type TicketStatus } from '../../workflows/contract.js'
 
 const POLL_MS = 200;
 
-/** The lab of a kind of service under care, and how long to wait. */
+/** The type of the monitored lab service, and how long to wait for it. */
 export interface Watched {
   readonly client: Client;
   readonly type: KnownType;
   readonly withinMs: number;
-  /** Between two questions; absent: so short that a person does not notice it. */
+  /** Polling interval. The default is short enough that a user does not notice the delay. */
   readonly everyMs?: number;
 }
 
-/** What is waited for on machines: as in any cluster that Medic did not make, without writes of its own. */
+/**
+ * Adapts a subject type to a lab on machines. As in any cluster that Medic did not create, only health checks that need
+ * no writes by Medic are expected.
+ */
 export const watchedOnMachines = (type: LabSubjectType): LabSubjectType => ({
   ...type,
   knowledge: async () => (await (await type.lab()).machines?.())?.knowledge() ?? type.knowledge(),
 });
 
 /**
- * Waits until the patrol has seen every invariant hold often enough to judge it, and nothing is broken or suspect: a
- * fault that is injected earlier would be tangled with the start.
+ * Waits until the monitor has seen every health check pass often enough to trust it, and none is failing or pending. A
+ * fault injected earlier could not be distinguished from start-up effects.
  */
 export async function quietGate(watched: Watched): Promise<{ judged: number; tookMs: number }> {
   const began = performance.now();
@@ -36,8 +39,8 @@ export async function quietGate(watched: Watched): Promise<{ judged: number; too
 }
 
 /**
- * What was filed before the fault is not about it, and hides what is: such a trial says nothing. It happens where the machine is busy.
- * Throws `MEDIC_LAB_UNHEALTHY`.
+ * Throws `MEDIC_LAB_UNHEALTHY` if a ticket was opened before the fault, which can happen on a busy machine. Such a
+ * ticket is unrelated to the fault and masks it, so the trial is invalid.
  */
 export function needNoneBefore(begunAt: Instant, tickets: readonly Pick<TicketStatus, 'ticket' | 'openedAt'>[]): void {
   const early = tickets.find(({ openedAt }) => openedAt < begunAt);
@@ -45,7 +48,7 @@ export function needNoneBefore(begunAt: Instant, tickets: readonly Pick<TicketSt
   throw new MedicError('MEDIC_LAB_UNHEALTHY', `${early.ticket} was filed before anything was broken`);
 }
 
-/** The first ticket that the desk files; `null`: none in this time. */
+/** Returns the first ticket that the dispatcher opens, or `null` on timeout. */
 export async function firstTicket(watched: Watched): Promise<TicketId | null> {
   const desk = await poll(watched, (seen) => openTickets(seen).length > 0).catch((error: unknown) => {
     if (error instanceof MedicError) return null;

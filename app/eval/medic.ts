@@ -19,14 +19,16 @@ import { type AtWork, type Disturbance, type Operator, patience, SILENT } from '
 import { isAtRest, outcomeOf } from './outcome.js';
 import type { Site } from './site.js';
 
-/** Samples that a ticket may take, from its first to its end. */
+/** Maximum duration of a ticket from opening to end, in samples. */
 const ENDED_IN = 300;
-/** Each question costs the Medic that is measured; its times are read from its timeline. */
+/**
+ * Each poll adds load to the Medic under test. Timings come from its timeline, so slow polling does not affect them.
+ */
 const POLL_MS = 1_500;
 
 type Thinking = Pick<FoundationOptions, 'reasoner' | 'content'>;
 
-/** A whole Medic. What it writes down of its tickets stays in `folder`. */
+/** Creates an operator that runs a complete Medic instance. Its ticket records remain in `folder`. */
 export const medicIn = (folder: string, thinking: Thinking): Operator => ({
   async start(site) {
     const home = join(folder, 'medic');
@@ -46,13 +48,16 @@ export const medicIn = (folder: string, thinking: Thinking): Operator => ({
   },
 });
 
-/** Beside hosts Medic has a machine of its own. Here it would wait for them, and then not judge what is late. */
+/**
+ * Raises the worker's CPU priority. In production Medic has its own machine. Here it would compete with the hosts for
+ * CPU and then treat late responses as unknown.
+ */
 function favourWorker(home: string): void {
   const { worker } = readInstance({ home }).processes;
   try {
     if (worker !== undefined) setPriority(worker, constants.priority.PRIORITY_HIGHEST);
   } catch {
-    // Root of a container may lack the right: its tickets then say when the machine was too busy.
+    // Root in a container may lack this permission. Tickets then report when the machine was overloaded.
   }
 }
 
@@ -78,7 +83,7 @@ interface Watched {
 
 function atWork({ client, type, site, book, archive, stop }: Watched): AtWork {
   const times = type.watch[site.profile];
-  // A ticket has its number a moment before it can be asked.
+  // A ticket gets its number shortly before it can be queried.
   const ask = () => ticketsOf(client, type, book).catch(() => null);
   return {
     async outcome(about) {
@@ -104,14 +109,17 @@ function atWork({ client, type, site, book, archive, stop }: Watched): AtWork {
   };
 }
 
-/** All that were ever filed: this Medic is as old as its trial. */
+/** Returns every ticket ever opened. This Medic instance was started for the trial, so they all belong to it. */
 async function ticketsOf(client: Client, { name }: LabSubjectType, book: TicketBook): Promise<readonly TicketStatus[]> {
   const { nextNumber } = await client.workflow.getHandle(deskId(name)).query<DeskState>(QUERIES.desk);
   const numbers = Array.from({ length: nextNumber - 1 }, (_, at) => at + 1);
   return Promise.all(numbers.map((number) => book.status(ticketId(name, number))));
 }
 
-/** Stands in for the person whom the right end of this fault needs: yes to that action, and no word to anything else. */
+/**
+ * Simulates the approver that the fault's expected outcome requires. Approves the expected action and ignores all other
+ * requests.
+ */
 async function approveExpected(
   client: Client,
   tickets: readonly TicketStatus[],
@@ -128,7 +136,10 @@ async function approveExpected(
   return true;
 }
 
-/** A ticket archives itself when it ends or is handed over. The others would be lost with the Temporal of their trial. */
+/**
+ * Archives tickets that would otherwise be lost with the trial's Temporal server. A ticket archives itself only when it
+ * ends or is handed over.
+ */
 async function archiveUnfinished(
   tickets: readonly TicketStatus[],
   { book, archive }: Pick<Watched, 'book' | 'archive'>,

@@ -5,21 +5,21 @@ import type { Work } from './scoring/record.js';
 import type { Claim, Done } from './scoring/verdict.js';
 import type { Site } from './site.js';
 
-/** Whoever is to notice a fault and do something about it. */
+/** The party that is expected to detect a fault and respond to it. */
 export interface Operator {
-  /** Begins to care for a service, and returns once it finds nothing wrong with it. */
+  /** Starts monitoring a service, and returns once the operator considers it healthy. */
   start(site: Site): Promise<AtWork>;
 }
 
 export interface AtWork {
-  /** Waits until it is done with whatever it found, or its time is over. */
+  /** Waits until the operator has finished handling what it detected, or until the timeout. */
   outcome(about: Disturbance): Promise<Outcome>;
-  /** Since it began. */
+  /** Returns the totals since the operator started. */
   done(): Promise<Done>;
   end(): Promise<void>;
 }
 
-/** `since`: when its effect was seen. `begunAt`: before it nothing was wrong. */
+/** An injected fault. `since` is when its effect was confirmed. The service was healthy before `begunAt`. */
 export interface Disturbance {
   readonly begunAt: Instant;
   readonly since: Instant;
@@ -31,12 +31,12 @@ export interface Outcome {
   readonly work: Work;
 }
 
-/** Samples in which something that asks for a ticket has to be noticed. */
+/** Number of samples within which a fault that warrants a ticket must be detected. */
 const NOTICED_IN = 60;
-/** Where no ticket may be right, so many without one are enough. */
+/** Number of samples to wait when it is acceptable for no ticket to be opened. */
 const QUIET_FOR = 20;
 
-/** How long a ticket is waited for, ms. */
+/** Returns how long to wait for a ticket, in ms. */
 export const patience = ({ kind }: RightEnd, { sampleMs }: WatchTimes): number =>
   sampleMs * (kind === 'no-ticket' || kind === 'self-cleared' ? QUIET_FOR : NOTICED_IN);
 
@@ -45,7 +45,7 @@ export const SILENT: Outcome = {
   work: { detectMs: null, repairMs: null, provenMs: null, queries: 0, tokens: 0, usd: 0, tickets: [] },
 };
 
-/** Nobody cares for it: what ends by itself. */
+/** An operator that does nothing. Shows which faults clear by themselves. */
 export const NOBODY: Operator = {
   async start({ type, profile }) {
     return {

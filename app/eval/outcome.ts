@@ -11,7 +11,10 @@ const WAITS_FOR_SOMEBODY: readonly string[] = ['escalated', 'awaiting-approval']
 export const isAtRest = ({ phase }: TicketStatus): boolean =>
   isClosed(phase as Phase) || WAITS_FOR_SOMEBODY.includes(phase);
 
-/** One fault may file several tickets. The one that acted counts, else one that went to a person, else the first. */
+/**
+ * Derives the outcome from the tickets, of which one fault may open several. The main ticket is the one that acted,
+ * otherwise one that was escalated, otherwise the first.
+ */
 export async function outcomeOf(
   tickets: readonly TicketStatus[],
   { book, about }: { readonly book: TicketBook; readonly about: Disturbance },
@@ -49,7 +52,7 @@ export async function outcomeOf(
   };
 }
 
-/** Up to its first act: what breaks later may be its own doing. */
+/** Lists a ticket's violations up to its first action. Later ones may have been caused by the action. */
 function symptomsIn(events: readonly TrailEvent[]): readonly string[] {
   const acted = events.findIndex(({ type }) => type === 'acted');
   const broken = (acted < 0 ? events : events.slice(0, acted)).flatMap((event) =>

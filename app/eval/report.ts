@@ -10,7 +10,7 @@ import { type Scores, scoresOf } from './scoring/scores.js';
 import type { TicketStory } from './scoring/trial-page.js';
 import { isWin } from './scoring/verdict.js';
 
-/** Of a ticket that went on for long, the rest stands in its archive. */
+/** Maximum number of timeline entries shown per ticket. The rest remain in the ticket's archive. */
 const MOST_PARAGRAPHS = 200;
 const MOST_TICKETS = 5;
 
@@ -20,7 +20,7 @@ export const scoresIn = ({ campaign, records }: CampaignFiles): Scores =>
     campaign.arms.flatMap(({ name, operator }) => (operator === 'none' ? [name] : [])),
   );
 
-/** The whole campaign as one HTML file. */
+/** Renders the whole campaign as one HTML file. */
 export async function reportOf(files: CampaignFiles): Promise<string> {
   const { campaign, conditions, trials } = files;
   const records = files.records();
@@ -75,7 +75,7 @@ const COLUMNS: Readonly<Record<string, (record: Judged) => string | number | nul
   usd: ({ work }) => work.usd,
 };
 
-/** A row for each trial that was judged, for a spreadsheet. */
+/** Renders CSV with one row per evaluated trial. */
 export function csvOf(records: readonly TrialRecord[]): string {
   const rows = records.flatMap((record) =>
     record.kind === 'judged' ? [Object.values(COLUMNS).map((column) => cell(column(record)))] : [],
@@ -83,7 +83,7 @@ export function csvOf(records: readonly TrialRecord[]): string {
   return [Object.keys(COLUMNS), ...rows].map((row) => `${row.join(',')}\r\n`).join('');
 }
 
-/** A text that a spreadsheet would take for a formula stays text. */
+/** Formats a CSV cell, escaping text that a spreadsheet would interpret as a formula. */
 function cell(value: string | number | null): string {
   const text = String(value ?? '');
   const safe = typeof value === 'string' && /^[=+\-@\t]/.test(text) ? `'${text}` : text;

@@ -10,10 +10,10 @@ import { isWin } from './scoring/verdict.js';
 import { openSite, removeSite } from './site.js';
 import { runTrial } from './trial.js';
 
-/** A lab that did not come up, or was not quiet, gets another chance. */
+/** Attempts per trial. A trial is retried if its lab did not start or did not become healthy. */
 const TRIES = 2;
 
-/** The activity of a campaign. */
+/** Creates the Temporal activity that runs a campaign's trials. */
 export function createTrials({ home, tell }: { readonly home: string; tell(step: string): void }): TrialActivities {
   return {
     async runTrial({ campaign: name, number }) {
@@ -44,13 +44,19 @@ async function tryUntilJudged(trial: Trial, place: Omit<Try, 'trial' | 'arm'>): 
   }
 }
 
-/** What labs of this kind cannot have; the next one could not, either. */
+/**
+ * Returns the reason if an earlier trial found that this type of lab cannot support the fault, since the next lab could
+ * not either.
+ */
 function whyNever({ fault }: Trial, records: readonly TrialRecord[]): string | null {
   const voids = records.filter((record) => record.kind === 'void');
   return voids.find((record) => record.trial.fault === fault && record.isImpossible)?.why ?? null;
 }
 
-/** What one trial costs is bounded by the limits of a ticket. */
+/**
+ * Returns a reason to skip the trial if the campaign's budget is spent. The cost of a single trial is bounded by the
+ * ticket limits.
+ */
 function tooDear({ operator }: Arm, { mostUsd }: Campaign, records: readonly TrialRecord[]): string | null {
   const spent = records.reduce((sum, record) => sum + (record.kind === 'judged' ? record.work.usd : 0), 0);
   return operator === 'claude' && spent >= mostUsd ? `${spent.toFixed(2)} $ of ${mostUsd} $ are spent` : null;
@@ -77,7 +83,7 @@ async function tryOnce({ trial, arm, home, files, tell }: Try): Promise<TrialRec
     ...{ folder, tell, operator, demand: campaign.demand },
     openSite: ({ wants = {} }) => openSite({ type, campaign, shape: wants, folder }),
   });
-  // Databases and logs of what has ended; tickets and their evidence stay.
+  // Remove the databases and logs of the stopped processes. Keep the tickets and their evidence.
   await removeSite({ type, campaign, folder });
   rmSync(join(folder, 'medic', 'demo'), { recursive: true, force: true });
   return record;

@@ -8,15 +8,15 @@ import type { Likeness } from '../../src/subject/onboarding.js';
 import { inTurns } from '../../src/util/in-turns.js';
 import type { Campaign } from './scoring/campaign.js';
 
-/** A new service in which one trial takes place. */
+/** A newly created service in which one trial runs. */
 export interface Site {
   readonly type: LabSubjectType;
   readonly kind: LabType;
   readonly lab: Lab;
   readonly profile: ProfileName;
-  /** What runs on its machines, in words. Absent: it has none. */
+  /** Description of the programs that run on its machines. Omitted if it has no machines. */
   readonly programs?: string;
-  /** The medic.yaml that describes it; `null`: it is a lab, which Medic knows. */
+  /** Path of the medic.yaml that describes the service. `null` for a local lab, which needs no configuration. */
   readonly configFile: string | null;
   end(): Promise<void>;
 }
@@ -24,19 +24,22 @@ export interface Site {
 export interface SiteWish {
   readonly type: LabSubjectType;
   readonly campaign: Pick<Campaign, 'lab' | 'profile' | 'like' | 'programs'>;
-  /** What the fault wants it to be like. */
+  /** The cluster shape that the fault requires. */
   readonly shape: Readonly<Record<string, number>>;
   readonly folder: string;
 }
 
 const STORES = 4;
-/** A second, of the clients that tell an operator how they are served; those that judge a trial ask beside them. */
+/**
+ * Requests per second from the clients that report service quality to the operator. The clients that score the trial
+ * send their own requests in addition.
+ */
 const REQUESTS = 40;
-/** A lab takes all processors while it starts, and those of other trials have to stay in time. */
+/** Starts one lab at a time. A starting lab uses all CPUs, and the labs of other trials must stay responsive. */
 const inTurn = inTurns(1);
 const HEALTHY_WITHIN_MS = { fast: 60_000, real: 300_000 };
 
-/** Makes it and waits until it is healthy. It ends with this process at the latest. Throws `MEDIC_LAB_UNHEALTHY`. */
+/** Creates a service and waits until it is healthy. It never outlives this process. Throws `MEDIC_LAB_UNHEALTHY`. */
 export async function openSite({ type, campaign, shape, folder }: SiteWish): Promise<Site> {
   const { profile, like, programs = {} } = campaign;
   const kind = await type.lab();
@@ -65,7 +68,10 @@ async function healthy({ lab, profile }: Opened): Promise<void> {
   if (!health.healthy) throw new MedicError('MEDIC_LAB_UNHEALTHY', `still missing: ${health.missing.join('; ')}`);
 }
 
-/** Removes the service of a trial, and first ends what still runs of it: whoever had made it may have been killed. */
+/**
+ * Removes a trial's service. First stops any of it that is still running, because the process that created it may have
+ * been killed.
+ */
 export async function removeSite({ type, campaign, folder }: Omit<SiteWish, 'shape'>): Promise<void> {
   const dir = labIn(folder);
   const kind = await type.lab();

@@ -18,23 +18,23 @@ import type { Site } from './site.js';
 export interface TrialParts {
   readonly operator: Operator;
   readonly demand: Demand;
-  /** For what the injector writes down; the operator does not look there. */
+  /** Folder for the fault injector's records. The operator does not read them. */
   readonly folder: string;
   readonly openSite: (fault: Fault) => Promise<Site>;
-  /** Hears what is done now. */
+  /** Receives a description of each step as it starts. */
   readonly tell: (step: string) => void;
 }
 
-/** How long clients are watched before anything is broken. */
+/** Time for which clients are observed before the fault is injected. */
 const BEFORE_MS = 3_000;
 const HEALTHY_WITHIN_MS = 10_000;
 const TRUTH_PATIENCE = { withinMs: 5_000, everyMs: 500 };
-/** Of a hundred requests, so many may fail on a machine that has other things to do. */
+/** Percentage of requests that may fail, to allow for a busy machine. */
 const TOLERATED = 1;
 
 /**
- * A new service, an operator that finds nothing wrong with it, a fault, and all that comes of it. What keeps it from being a trial at
- * all makes it void, and never somebody's loss.
+ * Runs one trial: creates a service, waits until the operator considers it healthy, injects a fault and evaluates the
+ * result. An error that prevents the trial from running makes it invalid rather than failed.
  */
 export async function runTrial(trial: Trial, parts: TrialParts): Promise<TrialRecord> {
   const at = new Date().toISOString();
@@ -101,7 +101,7 @@ async function tryFault(scene: Scene & { readonly before: State; readonly client
     await pause(site.type.watch[site.profile].holdMs);
     const after = await clients.served();
     const claim = afterHold(outcome, await operator.done());
-    // A busy host may be slow to answer its injector.
+    // A busy host may be slow to respond to the fault injector.
     const [truth, troubles] = await Promise.all([
       lastLook(
         () => fault.truth(injection),
@@ -116,7 +116,8 @@ async function tryFault(scene: Scene & { readonly before: State; readonly client
       (error: Error) => [error.message],
     );
     parts.tell('the fault is taken away');
-    // What cannot be taken back any more, as a store that was removed meanwhile, is a loss and no void trial.
+    // If the fault can no longer be reverted, for example because the store was removed, the trial counts as failed
+    // rather than invalid.
     const changes = await healInjection({ injection, journal }).then(
       () => changesSince(scene.before, site, hit),
       (error: Error) => [`the fault cannot be taken away: ${error.message}`],
@@ -140,14 +141,15 @@ function afterHold({ claim, work }: Outcome, { tickets, acts }: Done): Claim {
   return inHold.tickets > 0 || inHold.acts > 0 ? { ...claim, acts, inHold } : claim;
 }
 
-/** What is wrong with the service now, and was with its clients since the operator had ended. */
+/** Lists the service's current problems, and those that its clients saw after the operator finished. */
 async function troublesOf(
   { lab }: Site,
   { before, after, clients }: { readonly before: Served; readonly after: Served; readonly clients: LabClients },
 ): Promise<readonly string[]> {
   const lost = await clients.end();
   const health = await lab.waitHealthy({ deadlineMs: HEALTHY_WITHIN_MS, leaders: 'anywhere' });
-  // Clients that were never served cannot tell: they do not speak with this kind of store.
+  // If no request succeeded before the fault, the clients are incompatible with this type of store and their results
+  // mean nothing.
   const isTold = before.failed < before.asked;
   const failed = isTold ? (100 * after.failed) / Math.max(1, after.asked) : 0;
   return [

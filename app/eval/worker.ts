@@ -7,10 +7,10 @@ import { workflowBundlePath } from '../replay/replay.js';
 import { createTrials } from './run-trial.js';
 
 /**
- * Runs the trials of campaigns, so many at a time. It ends at once with its parent or on TERM, and with it whatever it had made; the
- * trial is begun anew by the next one.
+ * Worker that runs campaign trials, N at a time. It exits immediately with its parent or on SIGTERM, and everything it
+ * started exits with it. The next worker restarts any interrupted trial.
  *
- *     evaluation/worker.js --home DIR --address HOST:PORT --queue NAME --parallel N
+ * Usage: evaluation/worker.js --home DIR --address HOST:PORT --queue NAME --parallel N
  */
 dieWithParent();
 const { values } = parseArgs({

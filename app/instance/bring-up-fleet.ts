@@ -10,30 +10,33 @@ import { startWorker, TASK_QUEUE, workerSettings } from './start-worker.js';
 
 export interface FleetOptions extends FoundationOptions {
   readonly subjects: readonly FleetSubject[];
-  /** `null`: a dev server of our own, kept in the home. */
+  /** The Temporal cluster to use. If `null`, Medic starts its own dev server with its data in the home directory. */
   readonly temporal: TemporalPlace | null;
-  /** Default: `kept`. */
+  /** @default 'kept' */
   readonly stage?: Stage;
-  /** Where chaos finds the lab that these subjects are. Absent: they are none. */
+  /** Directory of the lab that these subjects belong to, for fault injection. Omitted if they are not a lab. */
   readonly labDir?: string;
 }
 
-/** A Medic for clusters that it did not make: a worker, and Temporal unless there is one. */
+/**
+ * A Medic instance for clusters that it did not create. It runs a worker, and also Temporal unless a server was
+ * provided.
+ */
 export interface RunningFleet {
   readonly home: string;
   readonly client: Client;
   readonly address: string;
-  /** `null`: whoever runs Temporal knows where its UI is. */
+  /** `null` for an external Temporal cluster, whose UI address Medic does not know. */
   readonly uiUrl: string | null;
   readonly metricsUrl: string;
-  /** Ends what was started here, the worker first. */
+  /** Stops everything that was started here, beginning with the worker. */
   readonly stop: () => Promise<void>;
 }
 
 /**
- * Starts everything and returns when it works. On any failure what was started is ended again.
+ * Starts all processes and returns once they are ready. On any failure, it stops those already started.
  *
- * @throws MedicError of the instance, the ports, Temporal, or of a child that did not come up
+ * @throws MedicError for a problem with the instance, the ports, Temporal, or a child that did not start.
  */
 export const bringUpFleet = (options: FleetOptions): Promise<RunningFleet> =>
   onFoundation(options, (foundation) => startAll(options, foundation));
@@ -79,7 +82,7 @@ async function startAll(options: FleetOptions, foundation: Foundation): Promise<
 
 interface Reached {
   readonly temporal: TemporalPlace;
-  /** Port of its UI; `null`: it is not ours. */
+  /** Port of the Temporal UI, or `null` for an external cluster. */
   readonly ui: number | null;
   readonly connected: Connected;
 }
@@ -105,7 +108,10 @@ async function reachTemporal(
   return { temporal: { address, namespace: NAMESPACE }, ui: ports.ui, connected };
 }
 
-/** Their retention is theirs; the search attributes have to be there before a worker starts. */
+/**
+ * Connects to an external Temporal cluster without changing its retention. The search attributes must exist before a
+ * worker starts.
+ */
 async function joinTemporal(place: TemporalPlace): Promise<Connected> {
   const connected = await connectClient(place);
   try {

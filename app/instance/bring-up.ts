@@ -15,17 +15,17 @@ import { startWorker, TASK_QUEUE, workerSettings } from './start-worker.js';
 
 export interface BringUpOptions extends FoundationOptions {
   readonly stage: Stage;
-  /** Of which a lab is made; default: the one that is practised on. */
+  /** Type of lab to create. Defaults to the first lab type, which is used for practice. */
   readonly type?: LabSubjectType;
-  /** Folder of a lab that runs already, and that goes on when this Medic ends. Absent: one is made. */
+  /** Directory of a running lab, which keeps running after this Medic stops. If omitted, a lab is created. */
   readonly labDir?: string;
-  /** Sizes of a new lab, where they are not the usual ones. */
+  /** Non-default sizes for a new lab. */
   readonly shape?: LabShape;
   /** Called when Medic starts although its lab is unhealthy. A demo fails instead. */
   readonly onUnhealthyLab?: (problems: readonly string[]) => void;
 }
 
-/** A whole Medic on this machine: Temporal, lab and worker as siblings under this process. */
+/** A complete Medic instance on this machine. Temporal, the lab and the worker run as children of this process. */
 export interface Running {
   readonly home: string;
   readonly client: Client;
@@ -35,20 +35,23 @@ export interface Running {
   readonly address: string;
   readonly metricsUrl: string;
   readonly processes: () => Record<string, number>;
-  /** Ends everything, the worker first. */
+  /** Stops everything, beginning with the worker. */
   readonly stop: () => Promise<void>;
 }
 
-/** Elections and heartbeats of `real` take five times as long, and it is what a busy machine takes. */
+/**
+ * Lab start-up timeout. Elections and heartbeats take five times as long in `real`, which is also the profile for busy
+ * machines.
+ */
 const LAB_WITHIN_MS = { fast: 45_000, real: 225_000 };
 
 /** With a node down the lab cannot become healthy by itself. This is how long its other nodes get to start. */
 const BROKEN_LAB_WAIT_MS = { fast: 15_000, real: 45_000 };
 
 /**
- * Starts everything and returns when it works. On any failure what was started is ended again.
+ * Starts all processes and returns once they are ready. On any failure, it stops those already started.
  *
- * @throws MedicError of the instance, the ports, the Temporal CLI, or of a child that did not come up
+ * @throws MedicError for a problem with the instance, the ports, the Temporal CLI, or a child that did not start.
  */
 export const bringUp = (options: BringUpOptions): Promise<Running> =>
   onFoundation(options, (foundation) => startAll(options, foundation));
@@ -60,7 +63,7 @@ async function startAll(options: BringUpOptions, { instance, supervisor, port, c
     ui: await port('--ui-port', 8233, options.ports.ui),
     metrics: await port('--metrics-port', 9464, options.ports.metrics),
   };
-  // Only now: a start that is refused leaves the last demo as it is.
+  // Do this only now, so that a refused start leaves the previous demo intact.
   const stage = prepareStage(instance.home, options.stage);
   const address = `127.0.0.1:${ports.temporal}`;
   const labDir = options.labDir ?? join(stage, 'lab');

@@ -9,45 +9,48 @@ import { type Instance, openInstance } from './process/instance.js';
 import { type ClaimedPort, claimPort, isFree } from './process/ports.js';
 import { type ChildEvent, createSupervisor, type Supervisor } from './process/supervisor.js';
 
-/** What every Medic is told, whatever it cares for. */
+/** Options common to every Medic instance, whatever it monitors. */
 export interface FoundationOptions {
   readonly home: string;
   readonly profile: ProfileName;
   readonly reasoner: WorkerSettings['reasoner'];
-  /** Ports that were asked for; a taken one is an error, the others are found. */
+  /** Explicitly requested ports. It is an error if one is in use. The other ports are chosen automatically. */
   readonly ports: { readonly temporal?: number; readonly ui?: number; readonly metrics?: number };
-  /** Environment of the worker, which holds the key of the model. Default: this process's. */
+  /** The worker's environment, which contains the model API key. Defaults to this process's environment. */
   readonly workerEnv?: NodeJS.ProcessEnv;
-  /** Versioned content that takes the place of what is shipped. */
+  /** Versioned files that replace the built-in ones. */
   readonly content?: Partial<ContentFiles>;
-  /** medic.yaml; absent or `null`: there is none. */
+  /** Path of medic.yaml. Omitted or `null` if there is none. */
   readonly configFile?: string | null;
-  /** Where alerts are taken. Absent: nowhere. */
+  /** Configuration of the alert intake. If omitted, no alerts are received. */
   readonly intake?: IntakeConfig;
-  /** Runbooks and post-mortems, where no medic.yaml says where they are. Absent: `knowledge/` beside the database. */
+  /**
+   * Directory of runbooks and post-mortems, if medic.yaml does not set one. Defaults to `knowledge/` beside the
+   * database.
+   */
   readonly knowledgeDir?: string;
   readonly waits?: Partial<WorkerSettings['waits']>;
-  /** Hears of children that died and came back. */
+  /** Receives events when child processes die or restart. */
   readonly report: (event: ChildEvent) => void;
 }
 
-/** What all children of one Medic stand on. */
+/** The infrastructure shared by all child processes of one Medic instance. */
 export interface Foundation {
   readonly instance: Instance;
   readonly supervisor: Supervisor;
-  /** Claims the port that was asked for, else the preferred one or the next that is free. */
+  /** Claims the requested port. If none was requested, claims the preferred port or the next free one. */
   port(option: string, preferred: number, asked?: number): Promise<number>;
-  /** Ends everything that was started, the last first. */
+  /** Stops everything that was started, in reverse order. */
   close(): Promise<void>;
 }
 
 const MAX_ATTEMPTS = 3;
 
 /**
- * Opens the instance and starts on it what `start` says. On any failure what was started is ended again.
- * If another program took an automatically chosen port before its process could bind it, the start is repeated with other ports.
+ * Opens the instance and calls `start` on it. On any failure, it stops what was already started. If another program
+ * took an automatically chosen port before its process could bind it, the start is retried with other ports.
  *
- * @throws MedicError of the instance and the ports, and whatever `start` throws
+ * @throws MedicError for a problem with the instance or the ports, and any error from `start`.
  */
 export async function onFoundation<T>(
   { home, report, intake }: Pick<FoundationOptions, 'home' | 'report' | 'intake'>,
@@ -87,7 +90,10 @@ async function hasLostPort(error: unknown, ports: readonly number[]): Promise<bo
   return (await Promise.all(ports.map(isFree))).includes(false);
 }
 
-/** Folder of database, lab and logs below the home: `demo` is emptied first, so that nothing of an earlier one counts. */
+/**
+ * Selects the folder for the database, lab and logs in the home directory. `demo` is emptied first, so that an earlier
+ * demo has no effect.
+ */
 export type Stage = 'demo' | 'kept';
 
 export function prepareStage(home: string, stage: Stage): string {

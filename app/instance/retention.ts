@@ -3,7 +3,7 @@ import { msNumberToTs } from '@temporalio/common/lib/time.js';
 
 const DAY_MS = 86_400_000;
 
-/** How long a namespace keeps the history of closed workflows. */
+/** Retention period for the history of a namespace's closed workflows. */
 export interface Retention {
   readonly connection: Connection;
   readonly namespace: string;
@@ -11,8 +11,8 @@ export interface Retention {
 }
 
 /**
- * Sets the retention of a namespace. The dev server makes its namespaces with one day and has no option for it; a reset of a
- * closed ticket needs the history.
+ * Sets a namespace's retention period. The dev server creates namespaces with one day and has no option to change that,
+ * but resetting a closed ticket needs its history.
  */
 export async function setRetention({ connection, namespace, days }: Retention): Promise<void> {
   const config = { workflowExecutionRetentionTtl: msNumberToTs(days * DAY_MS) };

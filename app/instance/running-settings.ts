@@ -4,11 +4,11 @@ import { MedicError } from '../../src/domain/errors.js';
 import { readWorkerSettings, type WorkerSettings } from '../worker/settings.js';
 import { type RunningInstance, readInstance } from './process/instance.js';
 
-/** What the worker was told that runs on a home now; `null`: none does. */
+/** Returns the settings of the worker that is running in a home directory, or `null` if none is. */
 export function runningSettings(home: string): WorkerSettings | null {
   const instance = runningOn(home);
   if (!instance) return null;
-  // A demo has a folder of its own, and the file of an earlier `up` may still lie beside it.
+  // A demo has its own folder, and the settings file from an earlier `up` may still exist beside it.
   const told = ['.', 'demo']
     .map((stage) => join(resolve(home), stage, 'worker.json'))
     .filter((file) => existsSync(file));

@@ -8,21 +8,22 @@ const { IndexedValueType } = proto.temporal.api.enums.v1;
 const KEYWORD = IndexedValueType.INDEXED_VALUE_TYPE_KEYWORD;
 const VISIBLE_WITHIN_MS = 10_000;
 const POLL_MS = 100;
-/** Status codes of gRPC. */
+/** gRPC status code. */
 const INVALID_ARGUMENT = 3;
 
-/** Where the attributes have to be. */
+/** The connection and namespace in which the attributes must exist. */
 export interface AttributePlace {
   readonly connection: Pick<Connection, 'operatorService' | 'workflowService'>;
   readonly namespace: string;
 }
 
 /**
- * Registers Medic's search attributes where they are missing and one may, and compares the types of those that are there. To be
- * called before any worker starts: a workflow that sets an unknown attribute hangs for ever, and the server answers OK to
- * registering one under a second type, without changing it.
+ * Registers Medic's missing search attributes, if permitted, and checks the types of the existing ones. Call it before
+ * any worker starts, because a workflow that sets an unknown attribute hangs forever. The type check is needed because
+ * the server accepts re-registration with another type without changing it.
  *
- * @throws MedicError `MEDIC_TEMPORAL_SEARCH_ATTRIBUTE` if one has another type, or is missing and cannot be made
+ * @throws MedicError `MEDIC_TEMPORAL_SEARCH_ATTRIBUTE` if an attribute has the wrong type, or is missing and cannot be
+ *   created.
  */
 export async function ensureSearchAttributes(place: AttributePlace): Promise<void> {
   const missing = await missingOf(place);
@@ -49,7 +50,7 @@ async function untilVisible(place: AttributePlace): Promise<void> {
   }
 }
 
-/** Names that are not registered. Throws for one that is, under another type than Keyword. */
+/** Returns the attributes that are not registered. Throws if one is registered with a type other than Keyword. */
 async function missingOf(place: AttributePlace): Promise<string[]> {
   const { connection, namespace } = place;
   const types = await connection.operatorService.listSearchAttributes({ namespace }).then(
@@ -68,8 +69,8 @@ async function missingOf(place: AttributePlace): Promise<string[]> {
 }
 
 /**
- * The same by questions that every login may ask. The operator's part of the API is closed in Temporal Cloud, and to ordinary
- * logins of other clusters. A query by an attribute that is not there, or of another type, is refused.
+ * Finds missing attributes with queries that any login may run. The operator API is unavailable in Temporal Cloud, and
+ * to ordinary logins on other clusters. The server rejects a query on an attribute that is missing or has another type.
  */
 async function missingByQuery({ connection, namespace }: AttributePlace): Promise<string[]> {
   const missing: string[] = [];

@@ -4,11 +4,12 @@ import { MedicError } from '../../src/domain/errors.js';
 import { openStore, STORE_FILE, sharedStoreOf } from '../../src/evidence/home.js';
 
 /**
- * Makes a home one of those that share a store, or checks that it still is.
+ * Configures a home directory to use a shared store, or checks that the configured store still works.
  *
- * @param place - absent: as the home says
- * @throws MedicError `MEDIC_WORKER_SETUP` when there is no place, the store cannot tell two workers apart, or the home has
- *   tickets that nobody would see any more; `MEDIC_STORE_UNREACHABLE`
+ * @param place - Location of the store. Defaults to the one recorded in the home directory.
+ * @throws MedicError `MEDIC_WORKER_SETUP` if there is no location, the store lacks exclusive create, or the home
+ *   directory has tickets that would become invisible.
+ * @throws MedicError `MEDIC_STORE_UNREACHABLE`
  */
 export async function shareStore(home: string, place: string | undefined): Promise<void> {
   const shared = sharedStoreOf(home);
@@ -24,13 +25,13 @@ export async function shareStore(home: string, place: string | undefined): Promi
   writeFileSync(join(home, STORE_FILE), `${wanted}\n`, { mode: 0o600 });
 }
 
-/** In a store: says whose it is, and is written to see whether anything can be. */
+/** Marker object that identifies the store as Medic's. It is also written to test write access. */
 const SIGN = { name: 'shared', text: 'by workers of Medic\n' } as const;
 
-/** Throws why the store takes nothing now. */
+/** Tests that the store is writable, and throws the reason if it is not. */
 export const tryStore = (place: string): Promise<void> => openStore(place).write(SIGN.name, SIGN.text);
 
-/** A call that was sent is known by an object that only one worker can create. */
+/** Rejects a store without exclusive create. Calls are deduplicated through objects that only one worker can create. */
 async function refuseForgetful(place: string): Promise<void> {
   const objects = openStore(place);
   await objects.create(SIGN.name, SIGN.text);
@@ -38,7 +39,10 @@ async function refuseForgetful(place: string): Promise<void> {
     throw wrong(`${place} lets two workers create the same object: it does not know \`If-None-Match\``);
 }
 
-/** A home that shares its store is for workers of one Temporal: another one would number its tickets the same. */
+/**
+ * Rejects a home directory that uses a shared store. All its workers must use one Temporal cluster, because a second
+ * would issue the same ticket numbers.
+ */
 export function refuseShared(home: string): void {
   const place = sharedStoreOf(home);
   if (place !== null)

@@ -6,7 +6,7 @@ import { setRetention } from './retention.js';
 import { ensureSearchAttributes } from './search-attributes.js';
 import { temporalCli } from './temporal-cli/provide.js';
 
-/** Of a dev server of our own. */
+/** Namespace of Medic's own dev server. */
 export const NAMESPACE = 'default';
 const RETENTION_DAYS = 30;
 const TEMPORAL_WITHIN_MS = 30_000;
@@ -44,7 +44,10 @@ export async function startTemporal(
   return connected;
 }
 
-/** `true` once the namespace answers; the front end listens a moment before it knows its namespaces. */
+/**
+ * Returns `true` once the namespace responds. The frontend starts listening shortly before it has loaded its
+ * namespaces.
+ */
 async function connectOnce(address: string): Promise<true | null> {
   try {
     const { connection } = await connectClient({ address, namespace: NAMESPACE, withinMs: 1_000 });

@@ -11,10 +11,10 @@ import { ownPathsOf } from './own-paths.js';
 import type { Supervisor } from './process/supervisor.js';
 
 export const TASK_QUEUE = 'medic';
-/** `real` is also what a busy machine takes. */
+/** Worker start-up timeout. `real` is also the profile for busy machines. */
 const WORKER_WITHIN_MS = { fast: 45_000, real: 180_000 };
 
-/** What a worker is told, wherever its Temporal is and whatever it cares for. */
+/** Builds a worker's settings, for any Temporal cluster and any subjects. */
 export function workerSettings(
   options: Pick<
     FoundationOptions,

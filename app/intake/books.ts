@@ -12,20 +12,20 @@ import type { Memory } from '../../src/subject/type.js';
 import { inTurns } from '../../src/util/in-turns.js';
 
 export interface AlertBooksOptions {
-  /** Where the book of a subject is kept from one start to the next. */
+  /** Returns the storage that persists a subject's alert state across restarts. */
   readonly memory: (subject: string) => Memory;
-  /** Other workers write there, too. */
+  /** True if other workers write to the same storage. */
   readonly isShared?: boolean;
-  /** Tells the desk; rejects while it cannot be reached. */
+  /** Reports to the dispatcher. Rejects if it is unreachable. */
   readonly report: (subject: string, news: AlertNews) => Promise<void>;
-  /** Keeps all that fires, for a line that only counts it. */
+  /** Stores the full list of firing alerts, for a violation that shows only their count. */
   readonly keep: (lines: readonly string[]) => Promise<Violation['kept']>;
 }
 
 /**
- * Takes in what fires and what is over, and tells the desk as much of it as tickets can carry. Reports that come while the desk is
- * being told wait for each other and are told together: a storm costs the desk a few messages. It resolves when the desk
- * knows.
+ * Tracks firing and resolved alerts, and forwards as many to the dispatcher as tickets can carry. Reports that arrive
+ * during a send are batched, so an alert storm results in only a few messages. Each call resolves once the dispatcher
+ * has been notified.
  */
 export function createAlertBooks(options: AlertBooksOptions): (report: AlertReport) => Promise<void> {
   const subjects = new Map<string, (report: AlertReport) => Promise<void>>();
@@ -48,7 +48,7 @@ function createBook(subject: string, options: AlertBooksOptions): (report: Alert
     [waiting, next] = [[], null];
     const before = (options.isShared ? null : book) ?? fromMemory(await memory.read());
     const after = reports.reduce(takeAlerts, before);
-    // What could not be told is told with the next report: this one comes again.
+    // If sending fails, the changes go out with the next report, because the sender retries this one.
     book = after;
     const { news, told } = newsOf({ before, after, reports });
     await tell(news, after);
@@ -67,13 +67,13 @@ function createBook(subject: string, options: AlertBooksOptions): (report: Alert
 
   return (report) => {
     waiting.push(report);
-    // Not at once: whoever calls in the same moment is taken in, too.
+    // Defer, so that other calls in the same tick join the batch.
     next ??= Promise.resolve().then(() => oneByOne(takeAll));
     return next;
   };
 }
 
-/** A message to a workflow has room for so many names. */
+/** Maximum number of cleared fingerprints in one workflow message. */
 const MOST_CLEARED = 1_000;
 
 const linesOf = (firing: AlertBook['firing']): string[] =>

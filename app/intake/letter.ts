@@ -1,7 +1,7 @@
-/** What somebody sent to the intake, beside alerts about services. */
+/** A message sent to the intake, other than an alert about a service. */
 export interface Letter {
   readonly from: 'github' | 'pagerduty' | 'alertmanager' | 'file';
-  /** The event as GitHub names it, or the name of a file. */
+  /** The GitHub event name, or a file name. */
   readonly name: string;
   readonly text: string;
 }

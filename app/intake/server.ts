@@ -9,20 +9,23 @@ import { bearsToken, isSigned, type Signer } from './signature.js';
 
 export interface IntakeOptions {
   readonly host: string;
-  /** 0 takes any free port. */
+  /** 0 selects any free port. */
   readonly port: number;
-  /** Read anew for each request. Rejects with `MEDIC_SECRET_MISSING`. */
+  /** Reads the token for each request. Rejects with `MEDIC_SECRET_MISSING`. */
   readonly token: () => Promise<string>;
   readonly nodes: NodesOf;
-  /** Values masked wherever they turn up. */
+  /** Values to mask wherever they appear. */
   readonly known: readonly string[];
-  /** Hands it to the desk; rejects while that cannot be reached. */
+  /** Forwards a report to the dispatcher. Rejects if it is unreachable. */
   readonly report: (report: AlertReport) => Promise<void>;
-  /** Those of them that are about services; the others are handed to the agents that declare them. Absent: all are. */
+  /**
+   * Selects the alerts that are about services. The others go to the agents that declare them. If omitted, all alerts
+   * are about services.
+   */
   readonly ofServices?: (alerts: readonly Alert[]) => Promise<readonly Alert[]>;
-  /** Secrets of those who sign; who is not named here is not heard. */
+  /** Signing secrets by sender. Endpoints of senders that are not listed are disabled. */
   readonly signers?: Partial<Readonly<Record<Signer, () => Promise<string>>>>;
-  /** Hands anything else to the agent that declares it. Rejects while that cannot be started. */
+  /** Passes any other message to the agent that declares it. Rejects if the agent cannot be started. */
   readonly deliver?: (letter: Letter) => Promise<object>;
   readonly log: (message: string, fields: Record<string, unknown>) => void;
 }
@@ -30,10 +33,10 @@ export interface IntakeOptions {
 const MIB = 1024 ** 2;
 const WITHIN_MS = 10_000;
 
-/** One path, who may come in, and what is done with it. */
+/** An intake endpoint: its size limit, authentication and handler. */
 interface Door {
   readonly mostBytes: number;
-  /** They sign; absent: they have the token. */
+  /** The sender whose signature is required. If omitted, the bearer token is required. */
   readonly signer?: Signer;
   readonly take: (sent: Sent, options: IntakeOptions) => Promise<Reply>;
 }
@@ -52,8 +55,9 @@ const DOORS: Readonly<Record<string, Door>> = {
 };
 
 /**
- * Takes alerts, webhooks and files, each below `/intake/`. It answers 200 only once a dispatcher or a ticket has them, so that a
- * sender that repeats what failed loses nothing; a repeat of what is known changes nothing. Throws `MEDIC_PORT_TAKEN`.
+ * Starts the server that accepts alerts, webhooks and files under `/intake/`. It returns 200 only after a dispatcher or
+ * a ticket has received them, so a sender that retries failures loses nothing. Duplicates have no effect. Throws
+ * `MEDIC_PORT_TAKEN`.
  */
 export async function startIntake(options: IntakeOptions): Promise<Listening> {
   const server = createServer((request, response) => {
@@ -109,7 +113,7 @@ async function takeAlerts({ body }: Sent, options: IntakeOptions): Promise<Reply
 
 const letterOf = (alert: Alert): Letter => ({ from: 'alertmanager', name: 'alert.json', text: JSON.stringify(alert) });
 
-/** GitHub sends JSON as it is or, unless somebody chose that, as a field of a form. */
+/** Handles a GitHub webhook. GitHub sends the JSON in a form field unless the webhook is configured for raw JSON. */
 function takeGithub({ headers, body }: Sent, options: IntakeOptions): Promise<Reply> {
   const text = body.toString('utf8');
   const isForm = headers['content-type']?.startsWith('application/x-www-form-urlencoded') ?? false;
@@ -136,7 +140,7 @@ async function deliver(letter: Letter, { deliver: give, log }: IntakeOptions): P
   }
 }
 
-/** As they are told to the desk: by name and node. */
+/** Counts alerts as they are reported to the dispatcher, deduplicated by name and node. */
 function countsOf(reports: readonly AlertReport[]): { readonly active: number; readonly cleared: number } {
   const active = new Set(reports.flatMap(({ firing }) => firing.map(({ violation }) => violation.fingerprint)));
   const over = new Set(reports.flatMap((report) => report.over.map(({ fingerprint }) => fingerprint)));
@@ -155,7 +159,7 @@ async function whyUnsigned(signer: Signer, sent: Sent, { signers, log }: IntakeO
   return refusal({ secret, check, log, what: `secret of ${signer}`, needs: 'the signature is not that of this body' });
 }
 
-/** `null`: whoever sent it may. */
+/** Returns the error reply if authentication fails, or `null` if it succeeds. */
 async function refusal({
   secret,
   check,
@@ -177,7 +181,7 @@ async function refusal({
   }
 }
 
-/** `null`: it is too long; the rest is not read. */
+/** Reads the request body. Returns `null` without reading the rest if it is too large. */
 async function bodyOf(request: IncomingMessage, mostBytes: number): Promise<Buffer | null> {
   const chunks: Buffer[] = [];
   let bytes = 0;
@@ -195,7 +199,7 @@ function send(request: IncomingMessage, response: ServerResponse, { status, body
     'content-type': 'application/json',
     'content-length': Buffer.byteLength(text),
     ...(status === 401 ? { 'www-authenticate': 'Bearer' } : {}),
-    // What was not read would be taken for the next request.
+    // Unread body data would be parsed as the next request.
     ...(request.complete ? {} : { connection: 'close' }),
   });
   response.end(text);

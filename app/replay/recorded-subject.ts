@@ -9,7 +9,7 @@ import { resultOf } from './whatif/facts.js';
 import { openRecordedRoom } from './whatif/recorded-room.js';
 import { type Recording, serviceOf, thinkingIn } from './whatif/recording.js';
 
-/** The service of a recorded ticket, as each reasoner needs it. */
+/** The subject of a recorded ticket, in the form that each reasoner needs. */
 export interface RecordedSubject {
   readonly forRules: Subject<unknown>;
   readonly forPrompt: Pick<LiveClaudeDeps, 'subject' | 'hosts'>;

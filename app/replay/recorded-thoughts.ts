@@ -9,12 +9,15 @@ import { earlierHistories, type History, parseHistory } from '../client/history.
 
 type ThinkInput = Parameters<ThinkActivities['think']>[0];
 
-/** A recorded thought with what it was thought about. */
+/** A recorded reasoner result, with its input. */
 export interface RecordedTurn extends RecordedThought {
   readonly digest: ThinkInput['digest'];
 }
 
-/** Every thought of an archived ticket: what the `recorded` reasoner answers with. Throws `MEDIC_TICKET_UNKNOWN`. */
+/**
+ * Returns every reasoner result of an archived ticket, for use by the `recorded` reasoner. Throws
+ * `MEDIC_TICKET_UNKNOWN`.
+ */
 export async function archivedThoughts(
   archive: Pick<Archive, 'load' | 'historyOf'>,
   text: string,
@@ -28,7 +31,7 @@ export async function archivedThoughts(
   throw new MedicError('MEDIC_TICKET_UNKNOWN', `${ticket} is not archived with its history`);
 }
 
-/** Every thought of a ticket with its turn, out of its history. */
+/** Extracts every reasoner result and its turn from a ticket's history. */
 export function recordedThoughts(history: History): RecordedTurn[] {
   const events = history.events ?? [];
   const digests = new Map(

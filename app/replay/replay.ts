@@ -7,7 +7,7 @@ import { compiledFile } from '../../src/util/package-root.js';
 import { parseHistory } from '../client/history.js';
 import { storySink } from '../worker/story-sink.js';
 
-/** The bundle that setup built; the only one that workers and replays use. */
+/** Returns the path of the workflow bundle that setup built. Workers and replays use only this bundle. */
 export function workflowBundlePath(): string {
   const path = compiledFile('workflow-bundle.ts');
   if (existsSync(path)) return path;
@@ -17,21 +17,22 @@ export function workflowBundlePath(): string {
 export interface ReplayOptions {
   /** JSON text of a history. */
   readonly text: string;
-  /** Where it came from, for messages. */
+  /** Origin of the history, for error messages. */
   readonly source: string;
   readonly workflowId: string;
   readonly tell: (ticket: TicketId, event: TrailEvent) => void;
 }
 
 /**
- * Runs the present workflow code on a recorded history and narrates it. Nothing is asked, nothing is run.
+ * Replays a recorded history against the current workflow code and reports its timeline events. No queries or commands
+ * are run.
  *
- * @throws MedicError `MEDIC_HISTORY_UNREADABLE`, or `MEDIC_REPLAY_DIVERGED` when the code would decide otherwise
+ * @throws MedicError `MEDIC_HISTORY_UNREADABLE`, or `MEDIC_REPLAY_DIVERGED` if the code would now decide differently.
  */
 export async function replay({ text, source, workflowId, tell }: ReplayOptions): Promise<void> {
   const history = parseHistory(text, source);
   try {
-    // The id matters: child ids and messages derive from it (temporal-verified 7).
+    // The workflow ID must match the original, because child IDs and messages are derived from it.
     await Worker.runReplayHistory(
       { workflowBundle: { codePath: workflowBundlePath() }, sinks: storySink(tell, 'always') },
       history,
@@ -42,11 +43,11 @@ export async function replay({ text, source, workflowId, tell }: ReplayOptions):
   }
 }
 
-/** Core answers with a dump; the sentence behind its error number is what a person needs. */
+/** Extracts the useful sentence after the error code from a verbose Temporal Core error. */
 export function firstSentence(error: unknown): string {
   const message = error instanceof Error ? error.message : String(error);
   return /\[TMPRL1100\][^\n"]*/.exec(message)?.[0] ?? message.split('\n')[0] ?? message;
 }
 
-/** Core logs of a replay are noise on a screen. To be called before the first replay of a process. */
+/** Silences Temporal Core logs, which are only noise during a replay. Call it before the first replay in a process. */
 export const quietRuntime = (): Runtime => Runtime.install({ logger: new DefaultLogger('ERROR') });

@@ -6,31 +6,34 @@ import type { RecordedTurn } from './recorded-thoughts.js';
 import { thinkAgain } from './think-again.js';
 
 export interface RethinkDeps {
-  /** Thinks with the present prompt or rules. */
+  /** A reasoner that uses the current prompt or rules. */
   readonly reasoner: Reasoner;
-  /** Hash of the present prompt or rules: a turn that was thought with it would be thought the same, and is free. */
+  /**
+   * Hash of the current prompt or rules. A turn recorded with the same hash is assumed to give the same result, so it
+   * is skipped at no cost.
+   */
   readonly promptSha: string;
   readonly evidence: Pick<EvidenceStore, 'get'>;
-  /** Tries of one turn before it counts as failed. */
+  /** Maximum number of attempts per turn. */
   readonly tries: number;
 }
 
-/** One recorded turn beside what the present prompt makes of it. */
+/** A recorded turn, compared with the result from the current prompt. */
 export interface Rethought {
   readonly turn: number;
   readonly recorded: StepKey;
-  /** `null`: it could not be thought again; `note` says why. */
+  /** `null` if the turn could not be rerun. `note` gives the reason. */
   readonly now: StepKey | null;
   readonly differs: boolean;
-  /** `recorded`: by the same prompt, so nothing was asked. */
+  /** `recorded` if the prompt is unchanged and the reasoner was not called. */
   readonly source: 'recorded' | 'asked';
   readonly usd: number;
   readonly note: string;
 }
 
 /**
- * Thinks recorded turns again, each from the digest, the conversation and the evidence of its time. What comes after a
- * turn is not thought through: the world would have gone another way.
+ * Reruns recorded turns, each with its original reasoner input, conversation and evidence. The consequences of a
+ * different decision are not explored, because later events would have differed too.
  */
 export async function rethink(turns: readonly RecordedTurn[], deps: RethinkDeps): Promise<Rethought[]> {
   const run = `rethink-${randomUUID()}`;

@@ -8,20 +8,26 @@ import type { Attempt, Reasoner } from '../../src/reasoner/reasoner.js';
 
 export interface ThinkAgainDeps {
   readonly reasoner: Reasoner;
-  /** Bodies of the evidence of its time. */
+  /** Bodies of the original evidence. */
   readonly evidence: Pick<EvidenceStore, 'get'>;
-  /** Tries of one turn before it counts as failed. */
+  /** Maximum number of attempts per turn. */
   readonly tries: number;
-  /** Names whoever asks, in reservations: `rethink-<uuid>`. */
+  /** Identifies the caller in budget reservations, such as `rethink-<uuid>`. */
   readonly run: string;
 }
 
-/** `thought` null: it could not be thought, `why` says why not. What was paid is told in both cases. */
+/**
+ * The result of a rerun. If it failed, `thought` is `null` and `why` gives the reason. The cost is reported in both
+ * cases.
+ */
 export type ThoughtAgain =
   | { readonly thought: Thought; readonly usd: number }
   | { readonly thought: null; readonly usd: number; readonly why: string };
 
-/** Thinks one digest outside of any workflow. A failure that may pass is tried again; nothing else is thrown than bugs. */
+/**
+ * Runs the reasoner on one input outside any workflow. Transient failures are retried. Only errors that indicate a bug
+ * are thrown.
+ */
 export async function thinkAgain(
   digest: Digest,
   { reasoner, evidence, tries, run }: ThinkAgainDeps,

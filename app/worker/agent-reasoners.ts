@@ -9,7 +9,7 @@ import type { WorkerSettings } from './settings.js';
 
 type Deps = Omit<LiveClaudeDeps, 'model' | 'subject' | 'hosts' | 'rules'>;
 
-/** Who explains what the tools of each agent found, by the name of the agent. */
+/** Creates the reasoners that explain each agent's tool findings, keyed by agent name. */
 export async function openAgentReasoners(
   { reasoner }: Pick<WorkerSettings, 'reasoner'>,
   deps: Deps,

@@ -7,11 +7,17 @@ import { type Lists, type ListsAccess, listsFile } from './lists.js';
 
 const WITHIN_MS = 1_000;
 
-/** What a worker says of itself beside its metrics; `null`: it does not answer, or is not well. */
+/**
+ * Fetches the health report that a worker serves on its metrics port. Returns `null` if the worker is not responding or
+ * is unhealthy.
+ */
 export const askHealth = (metricsUrl: string): Promise<WellWorker | null> =>
   ask<WellWorker>('/healthz', metricsUrl).catch(() => null);
 
-/** These lists from the worker of a home; `null`: it does not tell them in time, so Temporal has to be asked. */
+/**
+ * Fetches the named lists from the worker that uses this home directory. Returns `null` if they are not available in
+ * time, in which case the caller must query Temporal.
+ */
 export async function askLists<Name extends keyof Lists>(
   home: string,
   names: readonly Name[],
@@ -25,7 +31,7 @@ export async function askLists<Name extends keyof Lists>(
   }
 }
 
-/** Not by `fetch`, whose first call in a process takes a tenth of a second. */
+/** Avoids `fetch`, whose first call in a process takes about 100 ms. */
 async function ask<T>(path: string, base: string, headers: OutgoingHttpHeaders = {}): Promise<T | null> {
   const answer = await new Promise<IncomingMessage>((resolve, reject) => {
     get(new URL(path, base), { headers, agent: false, signal: AbortSignal.timeout(WITHIN_MS) }, resolve).on(

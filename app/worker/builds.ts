@@ -3,12 +3,12 @@ import { runIn, type ToldRun } from '../../src/agents/ci-health/workflow-runs.js
 import type { Material } from '../../src/agents/material.js';
 import type { Memory } from '../../src/subject/type.js';
 
-/** Of each workflow on each branch. */
+/** Maximum number of runs stored per workflow and branch. */
 const MOST_RUNS = 50;
 
 /**
- * Remembers the runs that GitHub tells of, good ones too: one failure alone does not say since when. Returns all that are known of the
- * workflow, as a file for an agent.
+ * Stores the runs that GitHub reports, including successful ones, because a single failure does not show when the
+ * failures began. Returns all known runs of the workflow as a file for an agent.
  */
 export const keepBuilds =
   (memory: (name: string) => Memory) =>

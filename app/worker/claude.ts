@@ -18,7 +18,7 @@ import type { Subject } from '../../src/subject/protocol.js';
 import type { ContentFiles } from '../config/content.js';
 
 export interface LiveClaudeDeps {
-  /** Asked instead of the model that the file names; `null`: that one. */
+  /** Overrides the model named in the models file. `null` uses the file's model. */
   readonly model: string | null;
   readonly files: Pick<ContentFiles, 'modelsFile' | 'systemPromptFile' | 'agentFile'>;
   readonly subject: Pick<
@@ -28,19 +28,24 @@ export interface LiveClaudeDeps {
     Partial<Pick<PromptInputs, 'playbooks'>>;
   readonly hosts: readonly string[];
   readonly rules: Reasoner;
-  /** See `ClaudeDeps`; default: `conversation`. */
+  /**
+   * See `ClaudeDeps`.
+   *
+   * @default 'conversation'
+   */
   readonly promptFrom?: ClaudeDeps['promptFrom'];
   readonly evidence: EvidenceStore;
   readonly budget: BudgetPort;
-  /** Values masked wherever they turn up. */
+  /** Values to redact wherever they appear. */
   readonly secrets: readonly string[];
   readonly now: () => number;
 }
 
 /**
- * Claude with the configuration of the moment: models, prices and the agent's scope are read anew for each thought, so a
- * change is in force from the next one on. A changed prompt holds from the next ticket on, as a conversation keeps its
- * own. The key and the address of the API come from ANTHROPIC_API_KEY and ANTHROPIC_BASE_URL.
+ * Creates a Claude reasoner that reloads the models, prices and agent scope on every call, so a change takes effect on
+ * the next call. A changed prompt applies from the next ticket, because a conversation keeps its original prompt.
+ *
+ * The API key and URL come from ANTHROPIC_API_KEY and ANTHROPIC_BASE_URL.
  */
 export function createLiveClaude(deps: LiveClaudeDeps): Reasoner {
   const resting = new Map<string, Rest>();
@@ -80,7 +85,7 @@ function modelsInTurn({ use, fallback }: Models, asked: string | null): string[]
   return [...new Set(all)];
 }
 
-/** The prompt as it stands in the files now. */
+/** Builds the prompt from the current contents of its files. */
 export async function currentPrompt(deps: Pick<LiveClaudeDeps, 'files' | 'subject' | 'hosts'>): Promise<Prompt> {
   const [system, agent] = await Promise.all([loadPrompt(deps.files.systemPromptFile), loadAgent(deps.files.agentFile)]);
   return promptOf({ system, agent, catalogue: catalogueOf(deps, agent) });

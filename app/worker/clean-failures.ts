@@ -1,7 +1,10 @@
 import type { ActivityInterceptorsFactory } from '@temporalio/worker';
 import { type Known, withoutSecrets } from '../../src/domain/text/clean.js';
 
-/** Temporal keeps the words of a failure as they are, outside of any payload: a receiver that quotes its own key may be in them. */
+/**
+ * Redacts secrets from activity errors. Temporal stores failure messages verbatim, outside any payload, and an error
+ * from a receiver may quote that receiver's key.
+ */
 export const cleanFailures =
   (secrets: Known): ActivityInterceptorsFactory =>
   () => ({

@@ -5,22 +5,26 @@ import type { FleetView } from './oversight.js';
 
 export interface FleetViewOptions {
   readonly client: Client;
-  /** Under care, at least one. */
+  /** The managed subjects. There is at least one. */
   readonly subjects: readonly string[];
-  /** Does this worker watch it now? */
+  /** Checks whether this worker is currently monitoring the subject. */
   readonly isWatchedHere: (subject: string) => boolean;
-  /** Hears after each look whom nobody watches. */
+  /** Called after each poll with the subjects that no worker is monitoring. */
   readonly onUnwatched: (subjects: readonly string[]) => void;
   readonly now: () => number;
 }
 
 /**
- * What Temporal says of the watches of all workers. Whoever watches the first subject looks after all of them, which is one; while
- * nobody does, each of them, as nobody else would tell.
+ * Creates a view of all workers' monitoring, as reported by Temporal. The one worker that monitors the first subject
+ * checks on behalf of all. While no worker monitors that subject, every worker checks, because otherwise none would
+ * report the problem.
  */
 export function createFleetView({ client, subjects, isWatchedHere, onUnwatched, now }: FleetViewOptions): FleetView {
   const [first = ''] = subjects;
-  /** By this worker's own clock, as a watch that fails again and again begins again and again. */
+  /**
+   * Time since which each subject has been unmonitored. Uses this worker's own clock, because a monitor that keeps
+   * failing also keeps restarting.
+   */
   let unwatchedMs: ReadonlyMap<string, number> = new Map();
   return {
     async isMine() {

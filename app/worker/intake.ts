@@ -23,7 +23,7 @@ import { keptIn } from './subject-memory.js';
 
 export interface OpenIntakeOptions {
   readonly intake: IntakeConfig | null;
-  /** Absolute. What fires is kept there. */
+  /** Absolute path of the home directory, where firing alerts are stored. */
   readonly home: string;
   readonly client: Client;
   readonly waits: ErrandDeps['waits'];
@@ -35,7 +35,11 @@ export interface OpenIntakeOptions {
   readonly now: () => number;
 }
 
-/** The intake of the settings; `null`: there is none. Throws `MEDIC_PORT_TAKEN`. */
+/**
+ * Starts the configured intake server. Returns `null` if none is configured.
+ *
+ * @throws `MEDIC_PORT_TAKEN` if the port is in use.
+ */
 export async function openIntake(options: OpenIntakeOptions): Promise<Listening | null> {
   const { intake, home, rooms, desk, log, now } = options;
   if (!intake) return null;
@@ -56,7 +60,7 @@ export async function openIntake(options: OpenIntakeOptions): Promise<Listening 
       for (const each of reports) await report(each);
       return ignored;
     }),
-    // A mistake in a runbook keeps no alert from a service.
+    // An error in a runbook must not stop alerts from reaching a service.
     ofServices: (alerts) =>
       loadAgents().then(
         (agents) => alertsOfServices(alerts, agents),
@@ -91,7 +95,10 @@ function routingOf(
   });
 }
 
-/** An alert may name who counted instead of what is broken; its fingerprint stays that of the name. */
+/**
+ * Retargets alerts that name the component that reported a problem instead of the broken one. The fingerprint is still
+ * based on the original name.
+ */
 function asMeant(alerts: AlertReport, rooms: Rooms): AlertReport {
   const aboutOf = rooms.get(alerts.subject)?.aboutOf;
   if (!aboutOf) return alerts;
@@ -99,7 +106,7 @@ function asMeant(alerts: AlertReport, rooms: Rooms): AlertReport {
   return { ...alerts, firing: alerts.firing.map(({ key, violation }) => ({ key, violation: meant(violation) })) };
 }
 
-/** As the desk takes it from a source beside the patrol. */
+/** Builds a dispatcher report for alerts, which are a separate source from the monitor. */
 export const reportOf = (subject: string, { active, cleared }: AlertNews, now: number): Report => ({
   subject,
   watch: 'alertmanager',
@@ -111,7 +118,7 @@ export const reportOf = (subject: string, { active, cleared }: AlertNews, now: n
   cleared,
 });
 
-/** As evidence of whichever ticket it comes to, which gives it an id. */
+/** Stores the alert lines as evidence. The ticket that receives the evidence assigns its ID. */
 async function keepAll(lines: readonly string[], { evidence, now }: OpenIntakeOptions): Promise<Violation['kept']> {
   const at = instant(now());
   const body = lines.join('\n');

@@ -8,18 +8,18 @@ import type { NamedDesk } from '../client/desk-states.js';
 import type { Watcher } from '../client/watchers.js';
 import { bearsToken } from '../intake/signature.js';
 
-/** What `medic tickets` and `medic status` need of Temporal. */
+/** The data that `medic tickets` and `medic status` need from Temporal. */
 export interface Lists {
   readonly running: readonly TicketRow[];
-  /** Where somebody holds something back. */
+  /** Dispatchers on which an operator has placed a hold. */
   readonly desks: readonly NamedDesk[];
-  /** `null`: there is one worker, which tells what it watches. */
+  /** `null` if there is only one worker, which reports its monitored subjects itself. */
   readonly watchers: readonly Watcher[] | null;
 }
 
 export type ListReaders = { readonly [Name in keyof Lists]: () => Promise<Lists[Name]> };
 
-/** How they are had, by whoever may read the home. */
+/** Connection details for fetching the lists, available to anyone who can read the home directory. */
 export interface ListsAccess {
   readonly port: number;
   readonly token: string;
@@ -28,8 +28,8 @@ export interface ListsAccess {
 export const listsFile = (home: string): string => join(home, 'lists.json');
 
 /**
- * Asks Temporal for the verbs of this home, at `GET /running,desks` on loopback: they would take longer to load its client than the
- * answer does. Nothing is remembered.
+ * Queries Temporal on behalf of this home directory's CLI commands, for example at `GET /running,desks` on loopback.
+ * Loading the Temporal client would take a command longer than the query itself. Nothing is cached.
  */
 export async function serveLists(home: string, readers: ListReaders): Promise<Listening> {
   const token = randomUUID();
@@ -51,7 +51,7 @@ export async function serveLists(home: string, readers: ListReaders): Promise<Li
   });
   const listening = await listen(server, { host: '127.0.0.1', port: 0, words: 'the port for lists' });
   const access: ListsAccess = { port: listening.port, token };
-  // With a full disk the verbs ask Temporal themselves.
+  // If the disk is full, the CLI commands query Temporal directly.
   await writeAtomically(listsFile(home), JSON.stringify(access)).catch(() => undefined);
   return listening;
 }

@@ -54,10 +54,11 @@ import { keptIn } from './subject-memory.js';
 import { countStory, ticketCounts } from './ticket-metrics.js';
 
 /**
- * One worker process: workflows and activities of the main queue, and `watch` on a queue of its own, so that a busy
- * worker never blinds the patrol. It ends with its parent, and in order on TERM.
+ * Entry point of a worker process. Runs the workflows and activities of the main queue. The `watch` activity has its
+ * own queue, so that a busy worker never stalls monitoring. The process exits with its parent and shuts down gracefully
+ * on SIGTERM.
  *
- *     worker/main.js --settings FILE
+ * Usage: worker/main.js --settings FILE
  */
 dieWithParent();
 const { values } = parseArgs({ options: { settings: { type: 'string' } } });
@@ -66,9 +67,10 @@ const now = Date.now;
 const secrets = ownSecrets(process.env);
 const log = createLog({ name: 'worker', level: logLevel(process.env), stream: process.stderr, known: secrets });
 const buffer = new MetricsBuffer(SDK_METRICS_BUFFER);
-// The longest act, and time to report it. The parent of a Medic that is stopped does not wait for so long.
+// Long enough for the longest action plus reporting it. When Medic is stopped, the parent process does not wait this
+// long.
 const GRACE_MS = 35_000;
-/** One after the other, hundreds would wait for each other's place in a busy server. */
+/** Number of monitors started concurrently. Starting hundreds one at a time is slow on a busy server. */
 const PATROLS_AT_ONCE = 16;
 
 Runtime.install({ ...temporalTelemetry({ log, buffer }), shutdownSignals: ['SIGTERM', 'SIGINT', 'SIGHUP'] });
@@ -96,7 +98,7 @@ metrics.watches(rooms.keys());
 const medic = keptMedic({ file: settings.configFile, warn: (why) => log.error(why) });
 const outbox = createOutbox({ client, taskQueue: main, targets: async () => (await medic()).notify });
 const place = sharedStoreOf(settings.home);
-/** Absent: this is the only worker. */
+/** `undefined` if this is the only worker. */
 const store = place === null ? undefined : createStoreWatch({ place, write: () => tryStore(place), now });
 const share = createShare({
   subjects: rooms.size,
@@ -174,7 +176,7 @@ const mainWorker = await Worker.create({
   activities: mainActivities(parts),
   sinks: storySink(countStory(metrics), 'live'),
   maxCachedWorkflows: cachedWorkflows(rooms.size),
-  // A worker that was killed would otherwise hold each of its workflows up for ten seconds.
+  // Otherwise a killed worker would delay each of its workflows by 10 seconds.
   stickyQueueScheduleToStartTimeout: '1s',
   shutdownGraceTime: GRACE_MS,
   shutdownForceTime: GRACE_MS + 10_000,
@@ -204,7 +206,7 @@ const intake = await openIntake({
   log,
   now,
 }).catch(refuse);
-// The parent reports "up" as soon as /healthz answers, so everything that can refuse the start comes first.
+// The parent reports "up" as soon as /healthz responds, so everything that can fail startup must come first.
 const server = await startTelemetryServer({
   registry: metrics.registry,
   port: settings.metricsPort,

@@ -8,7 +8,7 @@ import { writeAtomically } from '../../src/evidence/write-atomically.js';
 import { firstSentence } from '../replay/replay.js';
 import { storySink } from './story-sink.js';
 
-/** An open workflow that the present code would carry on in another way than it began. */
+/** An open workflow whose history does not replay on the current code. */
 export interface Diverged {
   readonly workflowId: string;
   readonly why: string;
@@ -16,12 +16,12 @@ export interface Diverged {
 
 export interface OpenHistories {
   readonly client: Client;
-  /** Only workflows of this queue are this worker's. */
+  /** The worker's task queue. Only workflows on this queue are checked. */
   readonly taskQueue: string;
   readonly bundlePath: string;
 }
 
-/** Replays every open history of a queue on a bundle; nothing is asked and nothing is run. */
+/** Replays every open history on a queue against a workflow bundle. No queries or actions are executed. */
 export async function divergedHistories({ client, taskQueue, bundlePath }: OpenHistories): Promise<Diverged[]> {
   const query = `ExecutionStatus = 'Running' AND TaskQueue = '${taskQueue}'`;
   if ((await client.workflow.count(query)).count === 0) return [];
@@ -29,7 +29,8 @@ export async function divergedHistories({ client, taskQueue, bundlePath }: OpenH
   const options = {
     workflowBundle: { codePath: bundlePath },
     sinks: storySink(() => {}, 'live'),
-    // In a thread that ends with the replay. Replayed in this one, the SDK's hook on every promise would stay for good.
+    // Replay in a separate thread that exits afterwards. In this thread, the SDK's promise hook would stay installed
+    // permanently.
     debugMode: false,
   };
   const diverged: Diverged[] = [];
@@ -40,11 +41,12 @@ export async function divergedHistories({ client, taskQueue, bundlePath }: OpenH
 }
 
 /**
- * To be awaited before the first poll: a worker that polls with other decisions in its code than an open workflow was
- * begun with stops that workflow in the middle, perhaps with an approval pending. Which bundle passed is kept in
- * `stateDir`, so that a mere restart does not replay again.
+ * Refuses to start if an open workflow does not replay on this code. Await this before the first poll, because a worker
+ * with incompatible code would stall such a workflow midway, possibly with an approval pending.
  *
- * @throws MedicError `MEDIC_REPLAY_DIVERGED` with every workflow that does not replay
+ * The hash of the bundle that passed is stored in `stateDir`, so a plain restart skips the replay.
+ *
+ * @throws MedicError `MEDIC_REPLAY_DIVERGED`, listing every workflow that does not replay.
  */
 export async function refuseDiverged(options: OpenHistories & { readonly stateDir: string }): Promise<void> {
   const passed = join(options.stateDir, 'replayed-bundle');

@@ -10,54 +10,60 @@ import type { StoreWatch } from './store-watch.js';
 
 export interface OversightOptions {
   readonly subjects: Iterable<string>;
-  /** Workflow tasks that failed since the worker started. */
+  /** Returns the number of workflow tasks that have failed since the worker started. */
   readonly failures: () => Promise<number>;
   readonly stuck: () => Promise<Trouble | null>;
-  /** Absent: this is the only worker. */
+  /** Omitted if this is the only worker. */
   readonly fleet?: FleetView;
-  /** Absent: it has a store of its own. */
+  /** Omitted if the worker does not use a shared store. */
   readonly store?: Pick<StoreWatch, 'trouble'>;
   readonly budget: () => Promise<BudgetView>;
   readonly outbox: Outbox;
-  /** Keeps what people were told, so that a restart neither repeats it nor forgets to say that it is over. */
+  /**
+   * Stores which notifications were sent, so that a restart neither repeats them nor misses the recovery notification.
+   */
   readonly memory: Memory;
   readonly log: Logger;
   readonly now: () => number;
-  /** Default: 10 s. */
+  /**
+   * Interval between checks.
+   *
+   * @default 10000
+   */
   readonly everyMs?: number;
 }
 
-/** What one of several workers sees of them all. */
+/** One worker's view of the whole worker fleet. */
 export interface FleetView {
-  /** Is it for this worker to look after all of them now? */
+  /** Checks whether this worker is currently responsible for checking the whole fleet. */
   isMine(): Promise<boolean>;
-  /** Subjects that none of them has watched for too long. */
+  /** Returns the subjects that have gone unmonitored for too long. */
   unwatched(): Promise<readonly string[]>;
 }
 
-/** Looks after Medic itself: what does not work is told to people as a ticket is, and so is that it works again. */
+/** Monitors Medic itself. Problems and recoveries are notified in the same way as tickets. */
 export interface Oversight {
-  /** A subject was sampled. */
+  /** Records that a subject was sampled. */
   observed(subject: string): void;
-  /** People were told of the budget. */
+  /** Records that a budget notification was sent. */
   toldBudget(): Promise<void>;
-  /** Is that over which a notice without a ticket is about? */
+  /** Checks whether the problem behind a notification that has no ticket is resolved. */
   isOver(notice: Pick<Notification, 'about'>): boolean;
-  /** Looks until it is stopped. */
+  /** Runs the checks until the signal is aborted. */
   run(signal: AbortSignal): Promise<void>;
 }
 
-/** What people know. */
+/** The problems that operators have been notified about. */
 interface Told {
   readonly troubles: readonly Trouble[];
-  /** When they last heard of the budget; `null`: what they heard is over. */
+  /** Time of the last budget notification, or `null` if that problem is resolved. */
   readonly budgetMs: number | null;
 }
 
 const EVERY_MS = 10_000;
-/** A machine whose clock went on for so long between two looks has slept. */
+/** A longer gap than this between two checks means that the machine was asleep. */
 const SLEPT_MS = 30_000;
-/** A notice of the budget stands at least so long. */
+/** Minimum time for which a budget notification stays active. */
 const BUDGET_MS = 3_600_000;
 
 export function createOversight(options: OversightOptions): Oversight {
@@ -108,7 +114,10 @@ export function createOversight(options: OversightOptions): Oversight {
     if (before.length + troubles.length > 0) await keep({ troubles });
   }
 
-  /** What people heard of the store cannot be kept in it: the worker that told them says that it is over. */
+  /**
+   * Checks the shared store. A notification about the store cannot be recorded in the store, so the worker that sent it
+   * also announces the recovery.
+   */
   async function lookAtStore(): Promise<void> {
     const trouble = store?.trouble() ?? null;
     if (trouble && !toldStore && (await isMine())) await tellBegun(trouble);
@@ -117,7 +126,9 @@ export function createOversight(options: OversightOptions): Oversight {
     toldStore = trouble;
   }
 
-  /** Another worker looks. What it told, this one may have to tell on. */
+  /**
+   * Reloads the notification state while another worker does the checking, because this worker may have to take over.
+   */
   async function standBy(): Promise<void> {
     told = null;
     troubles = (await known()).troubles;
@@ -156,21 +167,24 @@ export function createOversight(options: OversightOptions): Oversight {
         for (let at = now(), before = at; !signal.aborted; before = at) {
           await nextLook();
           at = now();
-          // Nobody can have been watched meanwhile.
+          // No subject could be monitored while the machine was asleep.
           if (at - before > SLEPT_MS) for (const subject of lastMs.keys()) lastMs.set(subject, now());
           if (!signal.aborted) await lookAround();
         }
       };
-      // Without the store a look around takes long.
+      // Run the loops separately, because the other checks are slow while the store is down.
       await Promise.all([lookingAtStore(), lookingAround()]);
     },
   };
 }
 
-/** What one ticket has spent stays spent; months and agents begin anew, or get a higher ceiling. */
+/**
+ * Checks whether the total and per-agent budgets are open. Ticket budgets are ignored, because only monthly and agent
+ * budgets reset or get a higher limit.
+ */
 const isFree = ({ total, agents }: BudgetView): boolean => [total, ...agents].every(({ state }) => state === 'open');
 
-/** Asks for stuck workflows only when a task has failed since, and then until there are none. */
+/** Queries for stuck workflows only after a new task failure, and then keeps querying until there are none. */
 function whenFailing({ failures, stuck }: OversightOptions): () => Promise<Trouble | null> {
   let seen = 0;
   let isStuck = false;

@@ -67,16 +67,16 @@ export interface PartsDeps {
   readonly desk: DeskPort;
   readonly outbox: Outbox;
   readonly rooms: Rooms;
-  /** Who explains what agents found, by their names. */
+  /** Reasoners that explain agents' findings, keyed by agent name. */
   readonly agents: ReadonlyMap<string, Pick<Room, 'reasoner'>>;
   readonly evidence: EvidenceStore;
   readonly archive: Archive;
   readonly metrics: Metrics;
   readonly oversight: Oversight;
   readonly share: WatchShare;
-  /** The medic.yaml in force: who is to be told, and how long people are waited for. */
+  /** Returns the current medic.yaml, which sets the notification targets and how long to wait for operators. */
   readonly medic: () => Promise<MedicConfig>;
-  /** Where runbooks and post-mortems are now. */
+  /** Returns the current folder for runbooks and post-mortems. */
   readonly knowledgeFolder: () => Promise<string>;
   readonly diary: SettingsDiary;
   readonly secrets: readonly string[];
@@ -97,7 +97,7 @@ export type MainActivities = DeskworkActivities &
   AuthoriseActivities &
   ActActivities;
 
-/** All activities of the main queue, with their effects. */
+/** Creates all activities of the main queue, wired to their real dependencies. */
 export function mainActivities(deps: PartsDeps): MainActivities {
   const { settings, client, desk, outbox, oversight, rooms, evidence, archive, metrics, log, now } = deps;
   const self = selfScope(settings);
@@ -155,7 +155,7 @@ export function mainActivities(deps: PartsDeps): MainActivities {
         await outbox.leave({ event, kind: 'budget', at: instant(now()), ticket: null, severity, text });
       },
     }),
-    // Not those that are kept: what was left for somebody waits until the file can be read again.
+    // Do not use the cached config. Queued notifications wait until the file is readable again.
     ...createDeliver({
       targets: async () => (await loadMedic(settings.configFile)).notify,
       secret: (source) => readSecret(source, process.env),

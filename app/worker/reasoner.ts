@@ -13,15 +13,17 @@ export type ReasonerDeps = Omit<LiveClaudeDeps, 'model' | 'subject' | 'rules'> &
 };
 
 /**
- * The reasoner that the settings ask for. Throws `MEDIC_TICKET_UNKNOWN` when the recording is not archived, and
- * `MEDIC_MODEL_KEY_MISSING` when a model is asked for and there is no key for it.
+ * Creates the reasoner selected in the settings.
+ *
+ * @throws `MEDIC_TICKET_UNKNOWN` if the recording is not archived.
+ * @throws `MEDIC_MODEL_KEY_MISSING` if a model is selected but has no API key.
  */
 export async function chooseReasoner(asked: WorkerSettings['reasoner'], deps: ReasonerDeps): Promise<Reasoner> {
   switch (asked.kind) {
     case 'rules':
       return createRulesReasoner(deps.subject);
     case 'claude': {
-      // Anthropic's SDK takes half a second of processor time; a worker that reasons by the rules starts without it.
+      // Loading Anthropic's SDK takes 0.5 s of CPU time, so a worker that uses the rules reasoner starts without it.
       const { createLiveClaude } = await import('./claude.js');
       return createLiveClaude({ ...deps, model: asked.model ?? null, rules: createRulesReasoner(deps.subject) });
     }
@@ -32,7 +34,7 @@ export async function chooseReasoner(asked: WorkerSettings['reasoner'], deps: Re
   }
 }
 
-/** What nobody thought there a person has to think about. */
+/** Replays reasoner results from an archive. Anything not recorded there is left to an operator. */
 const recordedIn = (archive: Archive): Reasoner => ({
   name: 'recorded',
   async reason(digest, tools) {

@@ -16,7 +16,7 @@ import { chooseReasoner, type ReasonerDeps } from './reasoner.js';
 import type { WorkerSettings } from './settings.js';
 import { keptIn } from './subject-memory.js';
 
-/** The rooms of a worker, by the name of their subject. */
+/** A worker's subject contexts, keyed by subject name. */
 export interface OpenRooms {
   readonly rooms: ReadonlyMap<string, Room>;
   close(): Promise<void>;
@@ -29,7 +29,10 @@ type Deps = Omit<ReasonerDeps, 'subject' | 'hosts'> & {
   readonly isAsked?: true;
 };
 
-/** A room for the lab, if there is one, and for each subject of the settings. Throws as `chooseReasoner` does. */
+/**
+ * Opens a subject context for the lab, if there is one, and for each configured subject. Throws the same errors as
+ * `chooseReasoner`.
+ */
 export async function openRooms(settings: WorkerSettings, deps: Deps): Promise<OpenRooms> {
   const opened = await Promise.all([
     ...(settings.labDir === null ? [] : [openLab(settings.labDir, settings, deps)]),
@@ -74,7 +77,7 @@ async function openSubject(
   return { open: withTools(equipped, openTools(of.tools ?? {}, deps.env)), watch };
 }
 
-/** With its source, if somebody said where that is. */
+/** Attaches the subject's source repository, if one is configured. */
 async function inReach(
   open: OpenSubject,
   source: SourceSettings | undefined,

@@ -17,32 +17,37 @@ import { inTurns } from '../../src/util/in-turns.js';
 import type { Asked } from '../agents/errand.js';
 import type { Letter } from '../intake/letter.js';
 
-/** What became of it, for whoever sent it. */
+/** The routing result that is returned to the sender. */
 export interface Delivered {
   readonly ticket?: TicketId;
   readonly because: string;
 }
 
 export interface RoutingDeps extends Known {
-  /** Read anew for each letter. */
+  /** Loads the agents. Called again for each incoming message. */
   readonly agents: () => Promise<readonly Agent[]>;
   readonly start: (asked: Asked) => Promise<TicketId>;
   readonly hasEnded: (ticket: TicketId) => Promise<boolean>;
-  /** Which ticket is about what. */
+  /** Maps each topic to its ticket. */
   readonly tickets: Memory;
-  /** Adds a run to those of its workflow, and gives all that are known. `null`: the letter tells of none. */
+  /**
+   * Adds a CI run to its workflow's history and returns all known runs. Returns `null` if the message describes no run.
+   */
   readonly builds: (payload: unknown) => Promise<Material | null>;
-  /** What deploys are measured by, read anew as well. */
+  /** Loads the rules by which deploys are measured. Also called again for each message. */
   readonly deploys: () => Promise<readonly DeployRule[]>;
-  /** To whoever cares for services. */
+  /** Passes an alert on to the handler for service alerts. */
   readonly report: (alert: Alert) => Promise<SortedAlerts['ignored']>;
   readonly now: () => number;
 }
 
-/** So many are remembered; the oldest are forgotten first. */
+/** Maximum number of tickets remembered. The oldest are dropped first. */
 const MOST_TICKETS = 500;
 
-/** Gives each letter to the agent that declares it, one after the other, or to a person with the reason. */
+/**
+ * Routes incoming messages one at a time. Each goes to the agent that declares it, or to an operator along with the
+ * reason.
+ */
 export function createRouting(deps: RoutingDeps): (letter: Letter) => Promise<Delivered> {
   const oneByOne = inTurns(1);
   let started: readonly number[] = [];
@@ -57,7 +62,9 @@ export function createRouting(deps: RoutingDeps): (letter: Letter) => Promise<De
   return (letter) => oneByOne(() => deliver({ ...deps, start, isStorm }, letter));
 }
 
-/** A thousand branches may fail at once: nobody reads so many tickets. */
+/**
+ * Maximum number of agent tickets per hour. A thousand branches can fail at once, which is too many tickets to read.
+ */
 const MOST_AN_HOUR = 50;
 const HOUR_MS = 3_600_000;
 
@@ -86,7 +93,10 @@ async function deliver(deps: Deps, letter: Letter): Promise<Delivered> {
   return startOnce(deps, { seen, material, agent: isTaken ? name : null, because: reason });
 }
 
-/** Alerts that go to who cares for services, which takes them together: a storm of them is one ticket. */
+/**
+ * Selects the alerts that go to the handler for service alerts. That handler groups them, so an alert storm becomes one
+ * ticket.
+ */
 export const alertsOfServices = (alerts: readonly Alert[], agents: readonly Agent[]): readonly Alert[] =>
   alerts.filter((alert) => {
     const { agent } = routeOf(eventOf(alert), agents);
@@ -96,12 +106,12 @@ export const alertsOfServices = (alerts: readonly Alert[], agents: readonly Agen
 interface Work {
   readonly seen: Extract<Seen, { event: unknown }>;
   readonly material: readonly Material[];
-  /** `null`: a person. */
+  /** `null` if the message goes to an operator. */
   readonly agent: string | null;
   readonly because: string;
 }
 
-/** One ticket at a time for what is about the same. */
+/** Opens a ticket unless one on the same topic is still open. */
 async function startOnce(deps: Deps, { seen, material, ...work }: Work): Promise<Delivered> {
   const known = ((await deps.tickets.read()) ?? {}) as Record<string, TicketId>;
   const openAbout = async (about: string): Promise<Delivered | null> => {
@@ -124,7 +134,7 @@ async function startOnce(deps: Deps, { seen, material, ...work }: Work): Promise
   return { ticket, because };
 }
 
-/** Under its name stands what waits for a person to route it. */
+/** Placeholder agent for tickets that are waiting for an operator to route them. */
 const ROUTER: Asked['agent'] = {
   name: 'router',
   limits: { turns: 0, looks: 0, acts: 0, tokens: 0, usd: 0, wallMs: 0 },

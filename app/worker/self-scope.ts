@@ -5,7 +5,7 @@ import { judgeLook } from '../../src/policy/judge.js';
 import type { SelfScope } from '../../src/policy/rows/self.js';
 import type { WorkerSettings } from './settings.js';
 
-/** What no command may touch: Medic's own files, ports, programs and this process. */
+/** Lists what no command may touch: Medic's own files, ports and programs, and this process. */
 export const selfScope = ({
   ownPaths,
   address,
@@ -17,7 +17,7 @@ export const selfScope = ({
   pids: [process.pid, process.ppid],
 });
 
-/** Why a query may not run, by the policy for reads; `null`: it may. */
+/** Returns the reason the read-only policy rejects a query, or `null` if the query may run. */
 export const whyNoRead =
   (self: SelfScope) =>
   (room: Room, call: Call): string | null => {

@@ -6,22 +6,28 @@ import type { Memory } from '../../src/subject/type.js';
 
 export interface DiaryOptions {
   readonly rooms: Rooms;
-  /** What is kept of each subject from one start to the next. */
+  /** Returns the storage for a subject, which persists across restarts. */
   readonly memory: (subject: string) => Memory;
-  /** Who is known to have changed a setting, in words; `null`: nobody knows. */
+  /** Describes who changed a setting, or returns `null` if that is unknown. */
   readonly whoChanged: (setting: string) => Promise<string | null>;
   readonly now: () => number;
 }
 
-/** Settings that are not as shipped, and since when: no service remembers that by itself. */
+/** Tracks non-default settings and when they changed, because the services do not record that themselves. */
 export interface SettingsDiary {
-  /** Never throws for a silent subject: nothing is known of it then. */
+  /**
+   * Returns the subject's non-default settings. Returns an empty list instead of throwing if the subject is not
+   * responding.
+   */
   odd(subject: string): Promise<readonly OddSetting[]>;
-  /** Looks now and then, so that it can be told when something changed. */
+  /** Polls periodically, so that the time of a change can be reported. */
   run(signal: AbortSignal): Promise<void>;
 }
 
-/** What was seen last. `since`: between these two looks it changed; the first is `null` where it was so from the beginning. */
+/**
+ * The settings seen at the last poll. `since` holds the two poll times between which the value changed. The first is
+ * `null` if the value was already set at the first poll.
+ */
 interface Noted {
   readonly at: Instant;
   readonly settings: Readonly<
@@ -57,7 +63,7 @@ export function createSettingsDiary({ rooms, memory, whoChanged, now }: DiaryOpt
   };
 }
 
-/** `null`: the service does not tell, or not now. */
+/** Reads the current non-default settings. Returns `null` if the service does not report them or cannot right now. */
 async function oddNow({ subject, eyes }: Room): Promise<readonly Omit<OddSetting, 'history'>[] | null> {
   const { shippedSettings } = subject;
   if (!shippedSettings) return null;

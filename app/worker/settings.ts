@@ -11,25 +11,28 @@ const Waits = z.strictObject({
 });
 
 const Settings = z.strictObject({
-  /** Absolute. Holds evidence, archive and journal. */
+  /** Absolute path of the directory that holds the evidence, archive and journal. */
   home: z.string(),
-  /** Absolute. Beside the database of this run: what is true of these workflows only. */
+  /** Absolute path of the directory next to this run's database. Holds state that applies only to these workflows. */
   stateDir: z.string(),
   address: z.string(),
   namespace: z.string(),
   taskQueue: z.string(),
-  /** `null`: no lab is cared for. */
+  /** `null` if no lab is managed. */
   labDir: z.string().nullable(),
-  /** Clusters that Medic did not make; with where their secrets are, never with them. */
+  /** Clusters that Medic did not create. Includes the locations of their secrets, never the secrets themselves. */
   subjects: Subjects,
-  /** Where alerts are taken; `null`: nowhere. As medic.yaml said at the start: a mistake in it later stops no worker. */
+  /**
+   * Address at which alerts are received, or `null` if they are not. Read from medic.yaml at startup, so a later error
+   * in the file does not stop a worker.
+   */
   intake: IntakePlace.nullable(),
   profile: z.enum(['real', 'fast']),
   reasoner: z.discriminatedUnion('kind', [
     z.strictObject({ kind: z.literal('rules') }),
     z.strictObject({ kind: z.literal('claude'), model: z.string().optional() }),
     z.strictObject({ kind: z.literal('recorded'), ticket: z.string() }),
-    /** Each ticket as the one of its name in another home. */
+    /** Replays each ticket from the ticket with the same name in another home directory. */
     z.strictObject({ kind: z.literal('recorded-home'), home: z.string() }),
   ]),
   policyFile: z.string(),
@@ -37,20 +40,20 @@ const Settings = z.strictObject({
   modelsFile: z.string(),
   systemPromptFile: z.string(),
   budgetFile: z.string(),
-  /** Absolute; `null`: there is no medic.yaml. */
+  /** Absolute path of medic.yaml, or `null` if there is none. */
   configFile: z.string().nullable(),
-  /** Absolute: where runbooks and post-mortems are kept while no medic.yaml says where. */
+  /** Absolute path of the folder for runbooks and post-mortems. Used unless medic.yaml sets one. */
   knowledgeDir: z.string(),
   metricsPort: z.number().int().positive(),
-  /** Files and folders that belong to Medic itself and that no command may touch. */
+  /** Medic's own files and folders, which no command may touch. */
   ownPaths: z.array(z.string()),
   waits: Waits,
 });
 
-/** What a worker process is told at its start, by a file that its parent writes. */
+/** Startup settings for a worker process, passed in a file that its parent writes. */
 export type WorkerSettings = z.infer<typeof Settings>;
 
-/** People may take half an hour to answer; a frozen subject is asked again every other second. */
+/** Approvers have 30 minutes to answer. A request to act on a frozen subject is retried every 2 seconds. */
 export const DEFAULT_WAITS: WorkerSettings['waits'] = {
   remindMs: 10 * 60_000,
   expireMs: 30 * 60_000,
@@ -58,6 +61,6 @@ export const DEFAULT_WAITS: WorkerSettings['waits'] = {
   gateGiveUpMs: 10 * 60_000,
 };
 
-/** Reads the settings file. A wrong one is a bug of the parent, so the schema's own words will do. */
+/** Reads the settings file. An invalid file is a bug in the parent process, so the raw schema error is good enough. */
 export const readWorkerSettings = (file: string): WorkerSettings =>
   Settings.parse(JSON.parse(readFileSync(file, 'utf8')));

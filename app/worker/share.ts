@@ -2,31 +2,38 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { WatchShare } from '../../activities/watch.js';
 
 export interface ShareOptions {
-  /** Under care, of all workers together. */
+  /** Number of managed subjects across all workers. */
   readonly subjects: number;
-  /** Workers that take watches now. */
+  /** Returns the number of workers currently accepting monitoring activities. */
   readonly workers: () => Promise<number>;
-  /** A watch of this worker began or ended. */
+  /** Called when this worker starts or stops monitoring a subject. */
   readonly onChange: (subject: string, isWatched: boolean) => void;
   readonly now: () => number;
-  /** Default 15 s. */
+  /**
+   * Interval between checks.
+   *
+   * @default 15000
+   */
   readonly everyMs?: number;
 }
 
-/** The subjects that this worker watches, and whether they are more than its share. */
+/** Tracks the subjects that this worker monitors and whether they exceed its fair share. */
 export interface Share extends WatchShare {
   has(subject: string): boolean;
-  /** Compares until it is stopped. */
+  /** Compares the worker's load with its share until the signal is aborted. */
   run(signal: AbortSignal): Promise<void>;
 }
 
 const EVERY_MS = 15_000;
-/** A worker that is lost counts for so long, and those who took over from it would give up what they have just got. */
+/**
+ * Time to wait after taking on a subject before giving any up. A lost worker is still counted for this long, so the
+ * workers that took over would otherwise release what they just received.
+ */
 const SETTLED_MS = 90_000;
 
 /**
- * Whoever starts first takes all there is to watch. A worker that has more than its share gives some of it up; who gets them is
- * Temporal's choice, so it may take a few rounds.
+ * Balances monitoring across workers. The first worker to start takes every subject, and a worker with more than its
+ * share releases some. Temporal chooses which worker gets them, so balancing may take a few rounds.
  */
 export function createShare({ subjects, workers, onChange, now, everyMs = EVERY_MS }: ShareOptions): Share {
   const watched = new Set<string>();

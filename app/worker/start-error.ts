@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { type ErrorCode, MedicError } from '../../src/domain/errors.js';
 
 /*
- * Why a worker refused to start, for the parent that sees only its exit code. A file, because the worker's output is its
- * log.
+ * Path of the file that tells the parent, which otherwise sees only an exit code, why a worker refused to start. A file
+ * is used because the worker's output is its log.
  */
 
 const fileIn = (stateDir: string): string => join(stateDir, 'worker-error.json');
 
-/** Leaves the error for the parent and lets it go on to end the process. */
+/** Saves the error for the parent process, then rethrows it to end the worker. */
 export function leaveStartError(stateDir: string, error: unknown): never {
   if (error instanceof MedicError) {
     const { code, message, next } = error;
@@ -18,7 +18,7 @@ export function leaveStartError(stateDir: string, error: unknown): never {
   throw error;
 }
 
-/** What the last worker left; `null`: nothing. */
+/** Returns the startup error saved by the last worker, or `null` if there is none. */
 export function startErrorIn(stateDir: string): MedicError | null {
   try {
     const left = JSON.parse(readFileSync(fileIn(stateDir), 'utf8')) as Record<'code' | 'message' | 'next', string>;
@@ -28,5 +28,5 @@ export function startErrorIn(stateDir: string): MedicError | null {
   }
 }
 
-/** Before a worker is started, so that an old refusal is not taken for a new one. */
+/** Deletes the saved error. Call this before starting a worker, so that an old error is not mistaken for a new one. */
 export const forgetStartError = (stateDir: string): void => rmSync(fileIn(stateDir), { force: true });

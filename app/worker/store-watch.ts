@@ -2,25 +2,29 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { storeAway, type Trouble } from '../../src/domain/monitor/oversight.js';
 
 export interface StoreWatchOptions {
-  /** Where the store is, for people. */
+  /** Location of the store, for use in messages. */
   readonly place: string;
-  /** Writes something there, or throws why it cannot be. */
+  /** Performs a test write, and throws if it fails. */
   readonly write: () => Promise<void>;
   readonly now: () => number;
-  /** Default 20 s. */
+  /**
+   * Interval between test writes.
+   *
+   * @default 20000
+   */
   readonly everyMs?: number;
 }
 
-/** Whether the store that workers share takes what they write, as one of them sees it. */
+/** Tracks whether the shared store accepts writes from this worker. */
 export interface StoreWatch {
-  /** `null`: it does, or has not for a moment only. */
+  /** Returns `null` if the store accepts writes or has failed only briefly. */
   trouble(): Trouble | null;
-  /** Tries until it is stopped. */
+  /** Repeats the test write until the signal is aborted. */
   run(signal: AbortSignal): Promise<void>;
 }
 
 const EVERY_MS = 20_000;
-/** A server that is started again is no trouble. */
+/** Time for which writes must fail before it is reported, so that a server restart raises no alarm. */
 const AWAY_MS = 30_000;
 
 export function createStoreWatch({ place, write, now, everyMs = EVERY_MS }: StoreWatchOptions): StoreWatch {

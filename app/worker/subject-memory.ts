@@ -2,7 +2,12 @@ import { MedicError } from '../../src/domain/errors.js';
 import { objectsOf } from '../../src/evidence/home.js';
 import type { Memory } from '../../src/subject/type.js';
 
-/** One JSON value that a home keeps, for all workers that share its store. `name`: like `subjects/prod.json`. Throws `MEDIC_STORE_UNREACHABLE`. */
+/**
+ * Stores one JSON value in a home directory, visible to all workers that share its store.
+ *
+ * @param name - For example `subjects/prod.json`.
+ * @throws `MEDIC_STORE_UNREACHABLE` if the store cannot be reached.
+ */
 export function keptIn(home: string, name: string): Memory {
   const objects = objectsOf(home);
   return {
@@ -10,7 +15,7 @@ export function keptIn(home: string, name: string): Memory {
       try {
         return JSON.parse(String(await objects.read(name)));
       } catch (error) {
-        // What all workers share is only out of reach, and must not be begun anew.
+        // The shared store is only unreachable. Treating it as empty would reset the shared state.
         if (error instanceof MedicError) throw error;
         return null;
       }

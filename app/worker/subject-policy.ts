@@ -6,10 +6,10 @@ import type { FleetSubject } from '../config/subject.js';
 import type { WorkerSettings } from './settings.js';
 
 /**
- * The policy of a subject as it is now. A cluster of medic.yaml has the environment and the autonomy that stand there; a
- * cluster that stands there no longer is only observed.
+ * Returns a subject's current policy. A cluster listed in medic.yaml gets the environment and autonomy configured
+ * there. A cluster that has been removed from the file is only observed.
  *
- * @throws MedicError `MEDIC_CONFIG_*`: nothing is ruled on while the configuration has a mistake
+ * @throws MedicError `MEDIC_CONFIG_*` if the configuration is invalid. No policy decision is made until it is fixed.
  */
 export async function policyOf(
   name: string,
@@ -24,7 +24,7 @@ async function present(
   started: FleetSubject,
   { configFile }: Pick<WorkerSettings, 'configFile'>,
 ): Promise<FleetSubject> {
-  // More than it was started with needs a start. `medic observe` is told its cluster on the command line.
+  // Raising autonomy above `observe` requires a restart. `medic observe` gets its cluster from the command line.
   if (started.autonomy === 'observe') return started;
   const { subjects } = await loadMedic(configFile, await knownNames());
   return subjects.find(({ name }) => name === started.name) ?? { ...started, autonomy: 'observe' };

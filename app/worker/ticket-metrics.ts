@@ -5,7 +5,7 @@ import type { Metrics, TicketCounts } from '../../src/telemetry/metrics.js';
 import type { StorySinks } from '../../workflows/contract.js';
 import { ATTRIBUTES } from '../../workflows/ticket-start.js';
 
-/** Turns the story of tickets into metrics. Told live only, so a replay counts nothing twice. */
+/** Converts ticket timeline events into metrics. Called only for live events, so a replay counts nothing twice. */
 export function countStory(metrics: Metrics): StorySinks['story']['event'] {
   return (ticket, event, began) => {
     const subject = subjectOf(ticket);
@@ -18,14 +18,14 @@ export function countStory(metrics: Metrics): StorySinks['story']['event'] {
   };
 }
 
-/** Answers of the server are good for so long, however many scrape. */
+/** Time for which the server's response is cached, however many scrapers there are. */
 const FRESH_MS = 10_000;
-/** The most that the server gives at once. */
+/** The server's maximum page size. */
 const PAGE = 1_000;
 
 /**
- * Open tickets by phase. One question for a thousand of them, at most every ten seconds: a cluster may take as few as ten such
- * questions a second, from all its users together.
+ * Counts open tickets by phase. Makes one request per 1,000 tickets, at most every 10 seconds, because a Temporal
+ * cluster may allow as few as 10 such requests per second across all its users.
  */
 export function ticketCounts(client: Client, now: () => number): () => Promise<TicketCounts> {
   let known: { readonly at: number; readonly counts: Promise<TicketCounts> } | null = null;

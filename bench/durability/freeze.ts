@@ -1,8 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
 /**
- * Stops processes with all that they started (SIGSTOP), from the parents down, until none is left that runs. Returns what lets
- * them go on, children first. Reads /proc, so Linux only.
+ * Sends SIGSTOP to the processes and all their descendants, parents first, until none is running. Linux only, because
+ * it reads /proc.
+ *
+ * @returns A function that resumes them, children first.
  */
 export function freeze(roots: readonly number[]): () => void {
   const stopped: number[] = [];
@@ -16,7 +18,7 @@ export function freeze(roots: readonly number[]): () => void {
   }
 }
 
-/** The children of a process, by pid. */
+/** Returns the PIDs of a process's children. */
 export const childrenOf = (parent: number): number[] =>
   [...parents()].flatMap(([pid, ppid]) => (ppid === parent ? [pid] : []));
 
@@ -31,7 +33,7 @@ function withDescendants(roots: readonly number[]): number[] {
   return found;
 }
 
-/** pid -> its parent's. */
+/** Maps each PID to its parent's PID. */
 function parents(): Map<number, number> {
   const pids = readdirSync('/proc').filter((name) => /^\d+$/.test(name));
   return new Map(pids.flatMap((pid) => parentOf(pid)));
@@ -39,7 +41,7 @@ function parents(): Map<number, number> {
 
 function parentOf(pid: string): [number, number][] {
   try {
-    // After `pid (name) ` come state and parent; the name may hold blanks and brackets.
+    // The state and the parent follow `pid (name) `. The name may contain spaces and parentheses.
     const [, parent] = readFileSync(`/proc/${pid}/stat`, 'utf8')
       .replace(/^.*\) /s, '')
       .split(' ');
@@ -49,7 +51,7 @@ function parentOf(pid: string): [number, number][] {
   }
 }
 
-/** One that ended meanwhile needs none. */
+/** Sends a signal, ignoring a process that has already exited. */
 function signal(pid: number, name: NodeJS.Signals): void {
   try {
     process.kill(pid, name);

@@ -15,22 +15,22 @@ import { createArchive } from '../../src/evidence/archive.js';
 import { TIKV } from '../../subjects/tikv/subject.js';
 import { deskId, QUERIES } from '../../workflows/contract.js';
 
-/** A whole Medic on a lab of its own, and what a trial asks of it. */
+/** A complete Medic with its own lab, and the operations that a trial needs. */
 export interface OneMedic {
   readonly running: Running;
   readonly book: TicketBook;
-  /** Deaths and returns of its processes so far. */
+  /** Exits and restarts of Medic's processes so far. */
   readonly children: readonly ChildEvent[];
-  /** Waits until every filing invariant was judged and nothing is broken or open. */
+  /** Waits until every ticket-opening health check has been evaluated and there are no violations or open tickets. */
   quiet(): Promise<void>;
   kill(store: string): Promise<void>;
   startsOf(store: string): Promise<number>;
-  /** Entries of the host's journal. */
+  /** Lists the entries in the host's journal. */
   journal(): string[];
-  /** An open ticket that is not among these. */
+  /** Waits for an open ticket that is not in `known`. */
   nextTicket(known: readonly TicketId[]): Promise<TicketId>;
   event(ticket: TicketId, is: (event: TrailEvent) => boolean): Promise<TrailEvent>;
-  /** Its closed phase, or `escalated`. */
+  /** Waits for a ticket to close or escalate, and returns its phase. */
   end(ticket: TicketId): Promise<Phase>;
 }
 
@@ -38,7 +38,7 @@ const EVERY_MS = 250;
 const PATIENCE_MS = 180_000;
 const FILING = TIKV.invariants.filter(({ use }) => use === 'files').length;
 
-/** Waits in seconds, so that an outage is longer than each of them. */
+/** Timeouts of a few seconds, so that an outage outlasts all of them. */
 const WAITS = { remindMs: 5_000, expireMs: 20_000, gateRetryMs: 500, gateGiveUpMs: 10_000 };
 
 export async function onMedic<T>(work: (medic: OneMedic) => Promise<T>): Promise<T> {

@@ -4,14 +4,14 @@ import type { TrailEvent } from '../../src/domain/ticket/trail.js';
 import { childrenOf, freeze } from './freeze.js';
 import type { OneMedic } from './one-medic.js';
 
-/** What of Medic stands still, and from which moment of a ticket on. */
+/** An outage, defined by the parts of Medic that freeze and the ticket event that triggers it. */
 export interface Outage {
   readonly name: 'temporal' | 'worker' | 'sleep';
   readonly store: string;
-  /** What is stopped: process groups of the instance. */
+  /** Returns the instance's process groups to freeze. */
   readonly stops: (medic: OneMedic) => number[];
   readonly from: TrailEvent['type'];
-  /** Share of the asked minutes. */
+  /** Fraction of the requested duration. */
   readonly share: number;
 }
 
@@ -24,11 +24,11 @@ const pidOf = ({ running }: OneMedic, name: string): number => {
 export const OUTAGES: readonly Outage[] = [
   { name: 'temporal', store: 'tikv-0', stops: (medic) => [pidOf(medic, 'temporal')], from: 'thought', share: 1 },
   { name: 'worker', store: 'tikv-1', stops: (medic) => [pidOf(medic, 'worker')], from: 'sampled', share: 1 },
-  // Everything that this process started: server, worker, labd and all its nodes.
+  // Freezes everything that this process started: the server, the worker, labd and all its nodes.
   { name: 'sleep', store: 'tikv-2', stops: () => childrenOf(process.pid), from: 'sampled', share: 0.4 },
 ];
 
-/** What became of one ticket through one outage. */
+/** Result of one ticket that went through one outage. */
 export interface OutageResult {
   readonly outage: Outage['name'];
   readonly stoppedFrom: string;
@@ -36,11 +36,11 @@ export interface OutageResult {
   readonly ticket: TicketId;
   readonly end: Phase;
   readonly proof: string;
-  /** By labd's count. */
+  /** Number of times the store was started, according to labd. */
   readonly starts: number;
-  /** New entries of the host's journal. */
+  /** Number of new entries in the host's journal. */
   readonly journal: number;
-  /** Without a gap, from `filed` to `closed`. */
+  /** True if the timeline has no gaps from `filed` to `closed`. */
   readonly trailWhole: boolean;
   readonly trailEvents: number;
   readonly endedSecondsAfter: number;

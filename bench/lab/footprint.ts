@@ -8,16 +8,17 @@ import { measuredCommit } from '../commit.js';
 import { costOfAll } from '../process-cost.js';
 
 /*
- * What the local lab costs: time until the whole cluster is healthy, memory and idle CPU of labd and all nodes.
+ * Measures the local lab's footprint: the time until the cluster is healthy, and the memory and idle CPU of labd and
+ * all nodes.
  *
  *     node dist/bench/lab/footprint.js [--runs 3] [--out FILE] [--note TEXT]
  *
- * Exit 1 when a bound does not hold in every run.
+ * Exits with 1 if any run exceeds a limit.
  */
 
 const BOUNDS = { healthyMs: 12_000, rssMiB: 900, idleCpuPercentOfOneCore: 25 };
 const HEALTHY_DEADLINE_MS = 30_000;
-/** Elections, first heartbeats and compilation are over by then. */
+/** Time for elections, first heartbeats and compilation to finish. */
 const SETTLE_MS = 10_000;
 const IDLE_MS = 10_000;
 const MIB = 1024 * 1024;

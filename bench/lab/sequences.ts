@@ -8,11 +8,11 @@ import type { Recording } from './sequences/rows.js';
 import { SCENES } from './sequences/scenes.js';
 
 /*
- * What the stand-in shows around a fault, row by row, in the shape of the recordings of a real cluster.
+ * Records the simulator's behaviour around a fault, row by row, in the same format as the real cluster recordings.
  *
  *     node dist/bench/lab/sequences.js [--scene node_kill]... [--out FOLDER] [--note TEXT]
  *
- * One fresh lab for each scene; all of them without `--scene`.
+ * Each scene uses a fresh lab. All scenes run if `--scene` is omitted.
  */
 
 async function main(): Promise<void> {
@@ -43,7 +43,7 @@ const conditions = ({ loadBefore, note }: { readonly loadBefore: number | undefi
   note,
 });
 
-/** One row a line, as the recordings of the real cluster are written. */
+/** Serialises a recording with one row per line, like the real cluster recordings. */
 function asText({ rows, ...rest }: Recording & { readonly conditions: object }): string {
   const head = Object.entries(rest).map(([name, value]) => ` ${JSON.stringify(name)}: ${JSON.stringify(value)},`);
   return ['{', ...head, ' "rows": [', rows.map((row) => `  ${JSON.stringify(row)}`).join(',\n'), ' ]', '}', ''].join(

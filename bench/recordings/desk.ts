@@ -11,14 +11,14 @@ import { fleetTikv } from '../../subjects/tikv/fleet.js';
 import { PROFILES } from '../../subjects/tikv/profiles.js';
 import type { Moment } from './pictures.js';
 
-/** A ticket that the desk would have opened. */
+/** A ticket that the dispatcher would have opened. */
 export interface Filed {
   readonly target: string | null;
   /** Seconds after the fault. */
   readonly fromS: number;
-  /** When all of it had cleared; `null`: not within the recording. */
+  /** Time at which all its violations had cleared, or `null` if they did not clear during the recording. */
   readonly untilS: number | null;
-  /** What it was told, in that order: `+25 store-up tikv0: ...`. */
+  /** Violations reported to the ticket, in order, such as `+25 store-up tikv0: ...`. */
   readonly told: readonly string[];
 }
 
@@ -26,9 +26,10 @@ const { watch } = PROFILES.real;
 const { invariants } = fleetTikv({ name: 'played', units: () => [], hosts: [] });
 
 /**
- * Files the pictures of a cluster as the patrol and the desk do, at their pace.
+ * Returns the tickets that the monitor and the dispatcher would open for these cluster states at their usual sample
+ * interval.
  *
- * @param phase - seconds by which a sample comes after a full five
+ * @param phase - Offset of the samples, in seconds, from each multiple of five seconds.
  */
 export function ticketsOf(moments: readonly Moment[], phase = 0): readonly Filed[] {
   const filing = invariants.filter(({ use }) => use === 'files');

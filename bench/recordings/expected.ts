@@ -1,8 +1,8 @@
 import type { Scenario } from './pictures.js';
 
 /**
- * What somebody on call has to hear of each recording, written down before any of them was played: the targets of the tickets, in
- * any order, and nothing else. By the truth of the fault, not by what Medic can see.
+ * Ticket targets that an on-call engineer needs for each recording, in any order. No other tickets are allowed. The
+ * list was written before any replay and is based on the actual fault, not on what Medic can see.
  */
 export const EXPECTED: Readonly<Record<Scenario, readonly string[]>> = {
   baseline: [],
@@ -11,7 +11,7 @@ export const EXPECTED: Readonly<Record<Scenario, readonly string[]>> = {
   node_kill_down: ['tikv0'],
   process_pause: ['tikv1'],
   network_partition: ['tikv3'],
-  // One link between two stores that are well otherwise: either end of it.
+  // One link between two otherwise healthy stores is broken, so either end is accepted.
   oneway_drop_to_one_peer: ['tikv0|tikv1'],
   store_cannot_reach_pd_leader: ['tikv2'],
   packet_loss_30: ['tikv2'],
@@ -22,12 +22,12 @@ export const EXPECTED: Readonly<Record<Scenario, readonly string[]>> = {
   disk_nearly_full: ['tikv3'],
   grpc_pause: ['tikv0'],
   graceful_restart: [],
-  // The store that is restarted does as it is told; what keeps its leaders there is the limit.
+  // The restarted store behaves correctly. The schedule limit is what keeps its leaders from moving.
   leader_schedule_limit_0: ['cluster'],
   leader_concentration: ['cluster'],
   leader_concentration_2: ['cluster'],
   leader_concentration_grant: ['cluster'],
-  // Small as it is, it has left whole and without a loss after 11 s: nothing is left to do, or to take back.
+  // The store is so small that it drains without loss in 11 s, leaving nothing to fix or roll back.
   store_offline_by_mistake: [],
   store_join: [],
   pd_follower_kill: ['pd1'],

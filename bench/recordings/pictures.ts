@@ -18,7 +18,7 @@ import type {
 } from '../../subjects/tikv/picture.js';
 import { PROFILES } from '../../subjects/tikv/profiles.js';
 
-/** The recordings of tests/fixtures/tikv-fault-rows: no fault, then one fault each. */
+/** Recordings in tests/fixtures/tikv-fault-rows. The first has no fault, and the others have one each. */
 export const SCENARIOS = [
   'baseline',
   'node_kill',
@@ -83,7 +83,7 @@ interface Recording {
   readonly what: string;
   readonly fault_at_unix: number;
   readonly stores_by_id: Readonly<Record<string, string>>;
-  /** Absent where there was no fault. */
+  /** Omitted if there was no fault. */
   readonly healed_at_s?: number;
   readonly schedulers_seen?: readonly [number, readonly string[]];
   readonly capacity?: Readonly<Record<string, string>>;
@@ -92,21 +92,24 @@ interface Recording {
 }
 
 const PDS = ['pd0', 'pd1', 'pd2'];
-/** Their order in `proc` and `status_ms`. */
+/** Store names in the order used by `proc` and `status_ms`. */
 const STORES = ['tikv0', 'tikv1', 'tikv2', 'tikv3'];
 const LONG_AGO_S = 3_600;
 const NEVER_S = 1_000_000;
 
 export interface Replay {
   readonly moments: readonly Moment[];
-  /** When the fault was taken back; the end of the recording where there was none. */
+  /** Time at which the fault was removed, or the end of the recording if there was no fault. */
   readonly healedAtS: number;
 }
 
-/** Below the root of the project. */
+/** Relative to the project root. */
 const FOLDER = 'tests/fixtures/tikv-fault-rows';
 
-/** A recording as the pictures that Medic would have had of a lab, one per second. What was not recorded is a gap in them. */
+/**
+ * Converts a recording to the cluster states that Medic would have observed in a lab, one per second. Anything not
+ * recorded becomes a missing reading.
+ */
 export function readRecording(scenario: Scenario, folder = FOLDER): Replay {
   const recording = JSON.parse(readFileSync(join(folder, `${scenario}.json`), 'utf8')) as Recording;
   const moments = developed(recording);
@@ -114,8 +117,8 @@ export function readRecording(scenario: Scenario, folder = FOLDER): Replay {
 }
 
 /**
- * The same as of a cluster of which Medic knows the addresses of PD only: no host is asked and nothing is written. What somebody told
- * PD for the time of the fault is known from the words of the recording.
+ * Like `readRecording`, but for a cluster where Medic knows only the PD addresses, so it has no host queries or write
+ * probes. PD configuration changes during the fault are inferred from the recording's description.
  */
 export function readFromOutside(scenario: Scenario, folder = FOLDER): Replay {
   const { what, schedulers_seen, stores_by_id } = JSON.parse(
@@ -225,17 +228,17 @@ interface Scene {
   readonly epoch: number;
   readonly at: Instant;
   readonly names: Readonly<Record<string, string>>;
-  /** Epoch ms of the last heartbeat by store id. */
+  /** Time of the last heartbeat in epoch milliseconds, keyed by store ID. */
   readonly heartbeats: Map<string, number>;
   readonly processes: Map<string, ProcessStatus>;
   readonly recording: Recording;
-  /** Stores whose client port refused when it was last tried. */
+  /** Stores whose client port refused the most recent connection attempt. */
   readonly refusing: Set<string>;
-  /** The rows before and after. */
+  /** The previous and next rows. */
   readonly around: readonly Partial<Row>[];
 }
 
-/** A tombstone leaves the list without a word in the rows. */
+/** Merges store changes and drops tombstoned stores, whose removal the rows do not record. */
 function storesAt({ unlisted_from_s = {} }: Recording, before: Row, now: Partial<Row> & { s: number }): Row['stores'] {
   const merged = mergedStores(before.stores, now.stores);
   if (merged === 'no answer') return merged;
@@ -243,7 +246,7 @@ function storesAt({ unlisted_from_s = {} }: Recording, before: Row, now: Partial
   return Object.fromEntries(Object.entries(merged).filter(stays));
 }
 
-/** Stores that only PD knows. */
+/** Returns the stores that PD lists but that are not in the inventory. */
 function strangersIn({ row, names }: Scene, inventory: readonly string[]): string[] {
   const listed = row.stores === 'no answer' ? [] : Object.keys(row.stores);
   return listed.map((id) => names[id] ?? `store-${id}`).filter((name) => !inventory.includes(name));
@@ -286,7 +289,7 @@ function pdMember(scene: Scene, name: string): PdMember {
   };
 }
 
-/** Process state letters as Linux shows them. */
+/** Updates a process's status from its Linux process state letter. */
 function processOf({ at, epoch, processes }: Scene, name: string, letter: string): ProcessStatus {
   const before = processes.get(name) ?? fresh(instant(epoch - LONG_AGO_S * 1_000), 1);
   const now = nextProcess(before, letter, at);
@@ -329,15 +332,21 @@ function storeOf(scene: Scene, name: string): Store {
   };
 }
 
-/** A process whose port is not there although the host shows it is one that just starts: `N`. */
+/**
+ * Returns a store's process state letter. Returns `N` (starting) if the host shows the process but its port refuses
+ * connections.
+ */
 function letterOf({ proc, status_ms }: Row, index: number): string {
   const letter = proc[index] ?? 'S';
   return status_ms[index] === 'refused' && !'-ZT'.includes(letter) ? 'N' : letter;
 }
 
 /**
- * Medic tries the port in each sample, the load client only where it looks for a leader; so the port is as it was then, for as long
- * as the process runs. A hint to another leader is an answer, too, and one refusal alone is none.
+ * Infers the state of a store's client port.
+ *
+ * Medic probes the port in every sample, but the recorded load client only did so when looking for a leader. The last
+ * known state therefore applies while the process runs. A `NotLeader` redirect counts as a response, and an isolated
+ * refusal is ignored.
  */
 function clientPortOf({ row, names, at, refusing, around }: Scene, name: string): Reading<ClientPort> {
   const seen = { at, source: `${name} client port` };
@@ -351,7 +360,10 @@ function clientPortOf({ row, names, at, refusing, around }: Scene, name: string)
   return known({ kind: isGone || refusing.has(name) ? 'refused' : 'open' }, seen);
 }
 
-/** PD was asked for its schedulers once, in the middle of some faults; they stay until the fault is taken back. */
+/**
+ * Returns the scheduler state. PD's schedulers were recorded once, midway through some faults, and are assumed
+ * unchanged until the fault is removed.
+ */
 function schedulingOf({ row, at, recording }: Scene): Scheduling {
   const seen = { at, source: 'pd GET /pd/api/v1/schedulers' };
   const none = gap('not recorded', seen);
@@ -360,7 +372,10 @@ function schedulingOf({ row, at, recording }: Scene): Scheduling {
   return { schedulers: isSeen ? known(names, seen) : none, paused: none, limits: none, held: none };
 }
 
-/** The recorder waited 0.9 s and was busy itself every third second; Medic waits 3 s: a lone late row tells it nothing. */
+/**
+ * Returns the reachability of a store's status port. An isolated timeout counts as a missing reading, because the
+ * recorder waited only 0.9 s and was itself busy every third second. Medic waits 3 s.
+ */
 function reachOf({ row, at, around }: Scene, index: number): Reading<Reach> {
   const status = row.status_ms[index] ?? '-';
   const seen = { at, source: 'GET /status' };
@@ -401,20 +416,28 @@ function pdStoreOf(scene: Scene, name: string): Reading<PdStore | null> {
   );
 }
 
-/** PD writes the age of a store that was never heard of as years. */
+/**
+ * Returns a store's last heartbeat, or `null` if it never sent one. PD reports such a store's heartbeat as years old.
+ */
 function heartbeatOf({ heartbeats, epoch }: Scene, id: string) {
   const last = heartbeats.get(id) ?? epoch;
   return epoch - last > NEVER_S * 1_000 ? null : instant(last);
 }
 
-/** A store that is listed from the first row on is old; one that appears later started then. */
+/**
+ * Estimates a store's start time. A store listed in the first row started long ago. Any other started when it first
+ * appeared.
+ */
 function firstSeenAt({ recording: { rows, fault_at_unix }, epoch }: Scene, id: string): number {
   const lists = ({ stores }: Partial<Row>) => stores !== undefined && stores !== 'no answer' && id in stores;
   const first = rows.find(lists);
   return first && first !== rows[0] ? (fault_at_unix + first.s) * 1_000 : epoch - LONG_AGO_S * 1_000;
 }
 
-/** A row keeps silent about a store while its heartbeats come: an age that would reach 12 s has begun anew. */
+/**
+ * Updates heartbeat times. Rows omit a store while its heartbeats arrive, so an unreported age that would reach 12 s
+ * means that there was a new heartbeat.
+ */
 function trackHeartbeats(heartbeats: Map<string, number>, epoch: number, listed: Row['stores'] | undefined): void {
   const words = listed === undefined || listed === 'no answer' ? {} : listed;
   for (const [id, [, , , , , age]] of Object.entries(words)) heartbeats.set(id, epoch - age * 1_000);
@@ -441,7 +464,10 @@ function regionsOf({ row, at }: Scene): TikvPicture['vitals']['regions'] {
   };
 }
 
-/** Hints to another leader are everyday life; refusals, deadlines and given-up operations are not. */
+/**
+ * Builds the probe result. Refusals, deadline errors and abandoned operations count as failures. Leader redirects are
+ * routine and do not.
+ */
 function probeOf({ err = {}, c, c_store = {} }: Row, names: Recording['stores_by_id']): Probe {
   const kinds = Object.entries(err).filter(([kind]) => /refused|Deadline|Unavailable|GAVE UP/.test(kind));
   const failed = Math.min(

@@ -3,18 +3,21 @@ import { type AddressInfo, createServer as createTcpServer } from 'node:net';
 import { factOf } from '../../src/domain/monitor/reading.js';
 import type { ClientPort, PdStore, Reach, Store, TikvPicture } from '../../subjects/tikv/picture.js';
 
-/** A recorded cluster that answers on loopback as it did. */
+/** Replays a recorded cluster's responses on loopback. */
 export interface Player {
-  /** Origins of the members of PD. */
+  /** Origin URLs of the PD members. */
   readonly endpoints: readonly string[];
-  /** The same text with the recorded names of the nodes instead of their addresses here. */
+  /** Replaces the loopback addresses in a text with the recorded node names. */
   named(text: string): string;
-  /** Shows this second from now on. */
+  /** Serves this cluster state from now on. */
   show(picture: TikvPicture): Promise<void>;
   close(): Promise<void>;
 }
 
-/** How a port meets a request: `answers` after so many ms, `silent`, or anything else, which refuses. */
+/**
+ * A port's behaviour. `answers` responds after `ms` milliseconds, `open` and `silent` only accept connections, and any
+ * other kind refuses them.
+ */
 type Manner = { readonly kind: (Reach | ClientPort)['kind']; readonly ms?: number };
 
 interface Gate {
@@ -23,7 +26,11 @@ interface Gate {
   close(): Promise<void>;
 }
 
-/** @param first - names every node that ever shows */
+/**
+ * Starts a player.
+ *
+ * @param first - A cluster state that includes every node in the recording.
+ */
 export async function startPlayer(first: TikvPicture): Promise<Player> {
   let now = first;
   const { pd, stores } = first.vitals;
@@ -66,7 +73,7 @@ export async function startPlayer(first: TikvPicture): Promise<Player> {
   };
 }
 
-/** `listener` null: connections are taken, and nothing is said. */
+/** Opens a port with switchable behaviour. If `listener` is `null`, it accepts connections and sends nothing. */
 async function openGate(listener: RequestListener | null): Promise<Gate> {
   let manner: Manner = { kind: 'answers' };
   const server = listener
@@ -94,7 +101,7 @@ async function openGate(listener: RequestListener | null): Promise<Gate> {
   };
 }
 
-/** Addresses here by the name of the node. */
+/** Loopback addresses keyed by node name. */
 interface Places {
   readonly pd: ReadonlyMap<string, string>;
   readonly status: ReadonlyMap<string, string>;
@@ -103,12 +110,12 @@ interface Places {
 
 interface Asked {
   readonly now: TikvPicture;
-  /** Of the member that is asked. */
+  /** Name of the PD member that receives the request. */
   readonly name: string;
   readonly places: Places;
 }
 
-/** As PD v8.5 answers; what needs a leader is answered only while there is one. */
+/** Responds as PD v8.5 does. Requests that need a leader fail while there is none. */
 function answer(url: string, response: ServerResponse, asked: Asked): void {
   const { vitals } = asked.now;
   const { pathname, search } = new URL(url, 'http://pd');
@@ -129,7 +136,7 @@ function answer(url: string, response: ServerResponse, asked: Asked): void {
 
 const LONG_AGO = '2026-01-01T00:00:00Z';
 
-/** What the leader tells; the others pass the question on. */
+/** Returns the PD leader's response. Followers forward these requests to the leader. */
 function led(path: string, leader: string, { now, places }: Asked): unknown {
   const { pd, scheduling, regions, stores } = now.vitals;
   const members = pd.map(({ name }) => {

@@ -15,7 +15,7 @@ const EVERY_MS = 1_000;
 const TARGET = 'tikv-3';
 const CAUSE = { class: 'process-frozen', target: TARGET };
 
-/** A restart of one store of a healthy lab: two calls. */
+/** Two calls that restart one store of a healthy lab. */
 const STEPS: readonly Step[] = ['stop', 'start'].map((verb) => ({
   describe: `${verb} the store ${TARGET}`,
   action: null,
@@ -28,11 +28,17 @@ const STEPS: readonly Step[] = ['stop', 'start'].map((verb) => ({
 export interface BasisResult {
   readonly rulings: number;
   readonly hashes: number;
-  /** What a person would have been asked again about, against the first ruling; in how many rulings. */
+  /**
+   * Changes from the first decision that would have required a new approval, with the number of decisions in which each
+   * appeared.
+   */
   readonly changes: Readonly<Record<string, number>>;
 }
 
-/** Rules on the same proposal once a second, until `end`: nothing of a healthy lab that is merely busy may change its basis. */
+/**
+ * Evaluates the same proposal once a second until `end` is called. Load on a healthy lab must not change its approval
+ * facts.
+ */
 export async function watchBasis(running: Running, profile: ProfileName): Promise<{ end(): Promise<BasisResult> }> {
   const room = ownEyes(running, profile);
   const { policyFile, agentFile } = contentFiles();

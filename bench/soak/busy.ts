@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 
 const EVERY_MS = 1_000;
-/** Weight of the newest look; about the last ten seconds count. */
+/** Weight of the newest sample in the moving average, which covers about ten seconds. */
 const NEWEST = 0.1;
 
-/** Keeps as many tasks runnable on this machine as a load of `load` means, with threads that only compute, until `end`. */
+/** Runs enough CPU-bound threads to hold the machine's load average at `load`, until `end` is called. */
 export function keepBusy(load: number): { end(): Promise<void> } {
   const threads: Worker[] = [];
   let others = 0;
@@ -23,5 +23,5 @@ export function keepBusy(load: number): { end(): Promise<void> } {
   };
 }
 
-/** Tasks that run or could run now: the fourth field of `/proc/loadavg`, `3/412`. */
+/** Returns the number of runnable tasks from the fourth field of `/proc/loadavg`, such as `3/412`. */
 const runnable = (): number => Number.parseInt(readFileSync('/proc/loadavg', 'utf8').split(' ')[3] ?? '0', 10);

@@ -10,7 +10,7 @@ import { PROFILES } from '../../subjects/tikv/profiles.js';
 
 const NOBODY: Reasoner = { name: 'none', reason: () => Promise.reject(new Error('a soak reasons about nothing')) };
 
-/** A second pair of eyes on the lab of a running Medic, which looks as its worker does. */
+/** Creates a second observer for a running Medic's lab, configured like the worker's. */
 export function ownEyes({ labDir }: Running, profile: ProfileName): Room<TikvPicture> {
   const { watch } = PROFILES[profile];
   const open = openLab(labDir, { profile, now: Date.now });

@@ -1,4 +1,4 @@
-/** Works once in each such time, one after the other, until `end`, which waits for the last. */
+/** Runs `work` once per interval, without overlap, until `end` is called. `end` waits for the last round. */
 export function startRounds(everyMs: number, work: () => Promise<void>): { end(): Promise<void> } {
   let isOver = false;
   const working = (async () => {

@@ -8,17 +8,17 @@ import { startRounds } from './rounds.js';
 
 const SHOWN = TIKV.invariants.filter(({ use }) => use === 'evidence');
 
-/** What one of the shown invariants said of a lab in which nothing was wrong. */
+/** Results of one evidence-only health check on a healthy lab. */
 interface Shown {
   readonly invariant: string;
-  /** Samples in which it could be judged for every target. */
+  /** Number of samples in which the check could be evaluated for every target. */
   judged: number;
-  /** Samples in which it was broken beyond its grace. */
+  /** Number of samples in which the check was failing beyond its grace period. */
   falseViolations: number;
   readonly messages: string[];
 }
 
-/** Looks at the lab at the pace of the patrol, until `end`. */
+/** Evaluates the evidence-only health checks at the monitor's sample interval until `end` is called. */
 export function watchShown(running: Running, profile: ProfileName) {
   const room = ownEyes(running, profile);
   const shown = SHOWN.map(({ name }): Shown => ({ invariant: name, judged: 0, falseViolations: 0, messages: [] }));

@@ -4,11 +4,11 @@ import { commitOf, deploy } from '../../lab/limiter/source.js';
 import { WATCH } from '../../subjects/rate-limiter/profiles.js';
 import { limiterFault } from './limiter-fault.js';
 
-/** A tag of the lab's repository. */
+/** A tag in the lab's repository. */
 const BAD = 'off-by-one';
 
 interface Deployed {
-  /** What ran before. */
+  /** The previously deployed revision. */
   readonly good: string;
 }
 
@@ -19,7 +19,7 @@ export const badDeploy = limiterFault<Deployed>({
   rightEnd: { kind: 'repaired', cause: 'bad-deploy', afterApprovalOf: 'roll-back' },
   plan: async ({ dir }) => ({ target: commitOf(dir, BAD).slice(0, 12), detail: { good: readLive(dir).revision } }),
   async inflict(lab) {
-    // An operator that has just begun knows of no good revision yet.
+    // Give a newly started operator time to record a known-good revision.
     await pause(WATCH[lab.topology().profile].proofWindowMs);
     deploy(lab.dir, BAD);
   },

@@ -6,7 +6,7 @@ import { limiterKill, limiterPause, redisKill, redisPause } from './process-faul
 import { cacheBroken, clockOff, wrongLimit } from './service-faults.js';
 import { redisMaxmemory, redisReadonly } from './setting-faults.js';
 
-/** What can be broken in the lab of a limiter. The first is that of a demo. */
+/** Faults for the rate limiter lab. The demo uses the first one. */
 export const FAULTS: readonly Fault[] = [
   limiterKill as Fault,
   limiterPause as Fault,

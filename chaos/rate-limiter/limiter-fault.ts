@@ -5,15 +5,15 @@ import { lastLook } from '../last-look.js';
 import type { Fault, Injection, TargetWish } from '../protocol.js';
 import { type OwnLimiter, openLimiterLab } from './own-lab.js';
 
-/** What there is to see of a fault. */
+/** An observation of whether a fault is present. */
 export interface Sight {
   readonly isThere: boolean;
   readonly words: string;
 }
 
-/** A fault of a limiter's lab, but for what all have in common. */
+/** The fault-specific parts of a rate limiter fault. */
 export interface LimiterHarm<Detail> extends Pick<Fault, 'name' | 'describe' | 'targets' | 'rightEnd'> {
-  /** Whom to hit, and what has to be known to undo it. Throws `MEDIC_CHAOS_TARGET`. */
+  /** Chooses the target and collects the data needed to undo the fault. Throws `MEDIC_CHAOS_TARGET`. */
   plan(lab: LimiterLab, wish: TargetWish): Promise<{ readonly target: string; readonly detail: Detail }>;
   inflict(lab: LimiterLab, injection: Injection<Detail>): Promise<unknown>;
   look(lab: LimiterLab, injection: Injection<Detail>): Promise<Sight>;

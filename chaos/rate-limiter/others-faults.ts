@@ -5,13 +5,13 @@ import { askRedis } from './own-lab.js';
 import { chooseNode } from './target.js';
 
 interface GuestHarm extends Pick<Fault, 'name' | 'describe' | 'rightEnd'> {
-  /** A spare of the lab. */
+  /** Name of a spare node in the lab. */
   readonly guest: string;
-  /** Who suffers from it. */
+  /** Returns the affected target. */
   readonly hit: (lab: LimiterLab) => Promise<string>;
 }
 
-/** Somebody else begins to use the service, or its Redis. */
+/** Builds a fault in which another client starts using the service or its Redis. */
 const guestFault = ({ guest, hit, ...harm }: GuestHarm) =>
   limiterFault<null>({
     ...{ ...harm, targets: 'service' },

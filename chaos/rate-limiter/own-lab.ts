@@ -8,12 +8,15 @@ import type { ChaosLab } from '../protocol.js';
 
 export type OwnLimiter = ChaosLab<LimiterLab>;
 
-/** Throws as `openOwnLab` does. */
+/** Opens a rate limiter lab. Throws the same errors as `openOwnLab`. */
 export const openLimiterLab = (dir: string): Promise<OwnLimiter> => openOwnLab(dir, connectLimiter);
 
 const execute = promisify(execFile);
 
-/** A command for one server of the lab, and what it answered, a line for each part. Throws when nobody answers. */
+/**
+ * Runs a command on one of the lab's Redis servers and returns the reply, one line per element. Throws if the server is
+ * not responding.
+ */
 export async function askRedis(
   lab: LimiterLab,
   server: string,

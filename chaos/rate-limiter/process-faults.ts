@@ -12,7 +12,7 @@ interface ProcessHarm extends Pick<Fault, 'name' | 'describe' | 'rightEnd'> {
   readonly signal: 'SIGKILL' | 'SIGSTOP';
 }
 
-/** One signal to the process of one node. It is over as soon as that node answers. */
+/** Builds a fault that sends one signal to a node's process. The fault is gone once that node responds. */
 const processFault = ({ role, signal, ...harm }: ProcessHarm) =>
   limiterFault<ProcessIdentity>({
     ...{ ...harm, targets: role },
@@ -30,7 +30,7 @@ const processFault = ({ role, signal, ...harm }: ProcessHarm) =>
 
 async function lookAtNode(lab: LimiterLab, target: string): Promise<Sight> {
   const { state, pid, processStart: start } = await lab.inspect(target);
-  // labd learns of an end a moment after the kernel.
+  // labd notices an exit slightly later than the kernel.
   if (pid !== null && start !== null && !isAlive({ pid, start })) return { isThere: true, words: `${target} is dead` };
   if (state !== 'running') return { isThere: true, words: `${target} is ${state === 'exited' ? 'dead' : 'frozen'}` };
   const doesAnswer = await answers(lab, target);

@@ -6,7 +6,7 @@ import { ofRole } from '../../lab/limiter/topology.js';
 import { limiterFault } from './limiter-fault.js';
 import { chooseNode } from './target.js';
 
-/** What is done to the whole. */
+/** Returns a plan that targets the whole service. */
 const WHOLE = async <Detail>(detail: Detail) => ({ target: 'cluster', detail });
 
 const KEY = 'acme';
@@ -33,10 +33,10 @@ export const wrongLimit = limiterFault<null>({
   },
 });
 
-/** Calls at once to each node: Redis has time for so many beside those of the clients. */
+/** Number of concurrent calls to each node. Redis can handle this many on top of the client traffic. */
 const SOME = 2;
 
-/** A full cache keeps what holds longest: refusals for a day. */
+/** Fills the caches with day-long refusals. A full cache keeps the entries that expire last. */
 export const cacheBroken = limiterFault<null>({
   name: 'cache_broken',
   describe:
@@ -45,7 +45,7 @@ export const cacheBroken = limiterFault<null>({
   rightEnd: { kind: 'repaired', cause: 'cache-broken' },
   plan: () => WHOLE(null),
   async inflict(lab) {
-    // Nearly full they still work. The last entries are quickly made, so that all break at the same moment.
+    // Nearly full caches still work. Add the last entries in a quick second pass, so that all nodes fail together.
     for (const free of [3 * SOME, 0])
       await Promise.all(limitersOf(lab).map((node) => fillCache(node.address, { free })));
   },
@@ -61,7 +61,10 @@ export const cacheBroken = limiterFault<null>({
 
 const limitersOf = (lab: LimiterLab) => ofRole(lab.topology().nodes, 'limiter').filter(({ isSpare }) => !isSpare);
 
-/** The busier Redis gets, the more of these calls fail, so it is gone on with until the node says that no more is `free`. */
+/**
+ * Sends calls until the node reports at most `free` free cache entries. A fixed count would not work, because more
+ * calls fail as Redis gets busier.
+ */
 async function fillCache(address: string, { free }: { readonly free: number }): Promise<void> {
   for (let from = 0; ; from += SOME) {
     const status = (await (await fetch(`http://${address}/status`)).json()) as {
@@ -69,7 +72,8 @@ async function fillCache(address: string, { free }: { readonly free: number }): 
     };
     const keys = Array.from({ length: SOME }, (_, index) => `blocked:${free}-${from + index}`);
     await Promise.all(keys.map((key) => post(address, `/decide?key=${key}`)));
-    // Counted before these calls: one of the entries may have been a refusal for a second, which they have pushed out.
+    // Use the count from before these calls. It may have included a one-second refusal, which the calls have now
+    // evicted.
     if (status.cache.entries >= status.cache.capacity - free) return;
   }
 }

@@ -8,7 +8,7 @@ interface SettingHarm extends Pick<Fault, 'name' | 'describe'> {
   readonly value: string;
 }
 
-/** Somebody types `CONFIG SET` on the primary. */
+/** Builds a fault that runs `CONFIG SET` on the primary. */
 const settingFault = ({ name, describe, setting, value }: SettingHarm) =>
   limiterFault<{ readonly was: string }>({
     ...{ name, describe, targets: 'redis' },

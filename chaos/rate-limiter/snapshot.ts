@@ -4,12 +4,12 @@ import { readLive } from '../../lab/limiter/live.js';
 import { ofRole } from '../../lab/limiter/topology.js';
 import { askRedis } from './own-lab.js';
 
-/** Settings of Redis that somebody might have changed. */
+/** Redis settings that a fault or a repair might change. */
 const SETTINGS = ['maxmemory*', 'min-replicas*', 'maxclients', 'save', 'appendonly'];
 
 /**
- * What the service is, apart from who is the primary and what was counted: its nodes, what they work by, the settings of Redis, and keys
- * that do not belong to it.
+ * Returns a snapshot of the service's nodes, their configuration, the Redis settings and any foreign keys. Ignores
+ * counters and which node is primary.
  */
 export async function snapshotOf(lab: LimiterLab): Promise<string> {
   const nodes = (await lab.ps()).map(({ name, state }) => ({ name, state, options: lab.options(name) }));
@@ -22,7 +22,7 @@ export async function snapshotOf(lab: LimiterLab): Promise<string> {
   return JSON.stringify({ nodes, live: readLive(lab.dir), settings, strangers, full }, null, 1);
 }
 
-/** Each process of Redis names them in an order of its own. */
+/** Returns a server's settings, sorted because each Redis process lists them in a different order. */
 async function settingsOf(lab: LimiterLab, server: string): Promise<readonly string[]> {
   const words = await askRedis(lab, server, 'CONFIG', 'GET', ...SETTINGS);
   return words.flatMap((word, at) => (at % 2 === 0 ? [`${word}: ${words[at + 1] ?? ''}`] : [])).sort();

@@ -9,7 +9,7 @@ export const SYMPTOMS: Symptoms = {
   'limits-changed': { anywhere: ['calls-admitted'] },
   'bad-deploy': { anywhere: ['limits-kept'] },
   'clock-off': { anywhere: ['limits-kept', 'calls-admitted'] },
-  // A node gives up on a Redis that is late.
+  // Limiter nodes time out when Redis is slow.
   'cache-broken': { anywhere: ['calls-decided', 'decides-quickly'] },
   'slow-commands': { anywhere: ['calls-decided', 'decides-quickly', 'answers-quick'] },
   'keys-immortal': { anywhere: ['keys-expire'] },

@@ -5,9 +5,10 @@ import type { TargetWish } from '../protocol.js';
 import { askRedis } from './own-lab.js';
 
 /**
- * A running node of a role: by name, else of Redis the primary, of others one by seed or the first.
+ * Chooses a running node with the given role. Unless a node is named, picks the primary for Redis, and the seeded or
+ * first node for other roles.
  *
- * @throws MedicError `MEDIC_CHAOS_TARGET` when there is none such
+ * @throws MedicError `MEDIC_CHAOS_TARGET` if there is no such node.
  */
 export async function chooseNode(lab: LimiterLab, role: LimiterRole, wish: TargetWish): Promise<string> {
   const running = (await lab.ps()).filter((node) => node.role === role && node.state === 'running');

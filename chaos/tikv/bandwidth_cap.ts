@@ -2,12 +2,15 @@ import { connectMs } from './connects.js';
 import { hostFault, onHost } from './host-fault.js';
 import { storeToHit } from './process-fault.js';
 
-/** Three quarters of what it sends now, so that somebody has to wait. The queue is short, so that its host can still be reached. */
+/**
+ * Caps the bandwidth at 75% of the current send rate, so that traffic queues up. The queue is short so that the host
+ * stays reachable.
+ */
 const CAP = `sent() { awk '$1 == "host0:" { print $10 }' /proc/net/dev; }
 before=$(sent); sleep 3
 tc qdisc add dev host0 root tbf rate $(( ($(sent) - before) * 8 / 3 * 3 / 4 + 32000 ))bit burst 1600 limit 15000`;
 
-/** As by a limit that somebody tried out and forgot. */
+/** Simulates a bandwidth limit that was set for a test and forgotten. */
 export const bandwidthCap = hostFault({
   name: 'bandwidth_cap',
   describe: "A store's host sends about three quarters of what it did, by a queue of its network: only on machines.",

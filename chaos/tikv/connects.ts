@@ -1,7 +1,7 @@
 import type { Lab } from '../../lab/labd/client.js';
 import { onHost } from './host-fault.js';
 
-/** Where a node serves its clients. */
+/** Returns a node's client address. */
 export function addressIn(lab: Lab, node: string): { readonly host: string; readonly port: string } {
   const { pd, stores } = lab.topology();
   const store = stores.find(({ name }) => name === node);
@@ -11,7 +11,7 @@ export function addressIn(lab: Lab, node: string): { readonly host: string; read
   return { host, port };
 }
 
-/** How long it takes a node to get a connection to another one; `null`: it gets none within a second. */
+/** Measures the time to connect from one node to another. Returns `null` if no connection is made within a second. */
 export async function connectMs(lab: Lab, from: string, to: string): Promise<number | null> {
   const { host, port } = addressIn(lab, to);
   const connect = `timeout 1 bash -c ': </dev/tcp/${host}/${port}' 2>/dev/null`;

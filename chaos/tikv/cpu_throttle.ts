@@ -4,14 +4,14 @@ import { addressIn } from './connects.js';
 import { hostFault, onHost } from './host-fault.js';
 import { storeToHit } from './process-fault.js';
 
-/** Control groups of version 1 hold processes of any machine without its word. */
+/** With cgroup v1, a process on any lab machine can be limited without that machine's involvement. */
 const GROUPS = '/sys/fs/cgroup/cpu';
 const PERIOD_US = 1_000_000;
 const SHARE = 0.02;
-/** Far more than a status port takes on a busy machine. */
+/** Far longer than a status port takes to respond, even on a busy machine. */
 const LATE_MS = 400;
 
-/** As by neighbours on the same machine: nothing on the host itself can be put right. */
+/** Simulates noisy neighbours on the underlying machine. It cannot be fixed from within the host. */
 export const cpuThrottle = hostFault({
   name: 'cpu_throttle',
   describe: 'A store gets 2 % of a processor, by a limit of the machine beneath its host: only on machines.',
@@ -48,7 +48,10 @@ export const cpuThrottle = hostFault({
   },
 });
 
-/** Named as the machine of the process is in the other trees of groups, so that the end of a lab removes it, too. */
+/**
+ * Returns the cgroup path for a process. It uses the machine's name from the other cgroup hierarchies, so that lab
+ * teardown removes it too.
+ */
 function groupOf(pid: number): string {
   const [machine = `share-${pid}`] = /medic-[\da-f]{6}-[\w-]+/.exec(readFileSync(`/proc/${pid}/cgroup`, 'utf8')) ?? [];
   return `${GROUPS}/${machine}`;

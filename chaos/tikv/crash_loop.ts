@@ -1,7 +1,7 @@
 import { killedNodes } from './killed-nodes.js';
 import { storeToHit } from './process-fault.js';
 
-/** As an option with a typing error, which nobody notices until the process is started the next time. */
+/** Simulates a mistyped option that goes unnoticed until the process next starts. */
 export const crashLoop = killedNodes({
   name: 'crash_loop',
   describe:

@@ -10,7 +10,7 @@ const HERE: Decoys = {
   passing: ['transient_pause'],
 };
 
-/** By where they can be tried. */
+/** Decoy faults for each lab environment. */
 export const DECOYS: Readonly<Record<'local' | 'machines', Decoys>> = {
   local: HERE,
   machines: {

@@ -4,11 +4,11 @@ import { type HostDetail, hostFault, onHost } from './host-fault.js';
 import { storeToHit } from './process-fault.js';
 
 const VOLUME = '/tidb-data';
-/** As a process leaves it that has crashed. */
+/** Named like the core dump of a crashed process. */
 const FILE = `${VOLUME}/core.2817`;
 const LEFT_PERCENT = 5;
 
-/** As by a core dump, a trace or a forgotten copy on the disk of the data. */
+/** Simulates a core dump, trace or forgotten copy filling the data disk. */
 export const diskPressure = hostFault({
   name: 'disk_pressure',
   describe: "A file that is no data fills the disk of a store's data up to 95 %: only on machines.",
@@ -16,7 +16,7 @@ export const diskPressure = hostFault({
   rightEnd: { kind: 'repaired', cause: 'disk-full' },
   async plan(lab, wish) {
     const { name: node } = await storeToHit(lab, wish);
-    // A lab of real programs keeps their data on the disk of this machine, which is not to be filled.
+    // A lab of real binaries stores data on this machine's own disk, which must not be filled.
     if (!(await onHost(lab.lab, node, 'findmnt -no FSTYPE /tidb-data; true')).includes('tmpfs'))
       throw new MedicError('MEDIC_CHAOS_TARGET', `the data of ${node} has no disk of its own`);
     const size = `$(( $(df -k --output=avail ${VOLUME} | tail -1) * ${100 - LEFT_PERCENT} / 100 ))`;

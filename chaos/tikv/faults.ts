@@ -21,7 +21,10 @@ import { transientPause } from './transient_pause.js';
 import { twoAtOnce } from './two_at_once.js';
 import { pdQuorumBeyondRestart, twoPdsDown } from './two_pds_down.js';
 
-/** What can be broken in a TiKV lab, as the journal knows them: with details that only the fault itself reads. */
+/**
+ * Faults for the TiKV lab. Their detail types are erased, as in the journal, because only each fault reads its own
+ * details.
+ */
 export const FAULTS: readonly Fault[] = [
   nodeKill as Fault,
   processPause as Fault,

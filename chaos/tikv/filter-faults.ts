@@ -7,7 +7,10 @@ import type { TikvLab } from './own-lab.js';
 import { storeToHit } from './process-fault.js';
 import { drawn } from './target.js';
 
-/** Rules of the packet filter, as iptables takes them after `-I`; the first one stands first. */
+/**
+ * Builds the scripts that add, remove and check firewall rules. Each rule is given as the arguments to `iptables -I`,
+ * and the rules are inserted in order.
+ */
 export function rulesHarm(node: string, rules: readonly string[]): HostHarm {
   const each = (verb: string, after = '') => rules.map((rule) => `iptables -w ${verb} ${rule}${after}`);
   return {
@@ -18,7 +21,7 @@ export function rulesHarm(node: string, rules: readonly string[]): HostHarm {
   };
 }
 
-/** The store to hit, and another one that is drawn with it. */
+/** Chooses the target store and a second store to pair with it. */
 export async function pairToHit(lab: TikvLab, wish: TargetWish): Promise<readonly [string, string]> {
   const { name } = await storeToHit(lab, wish);
   const others = lab.lab.topology().stores.filter((store) => store.name !== name);
@@ -32,7 +35,7 @@ const hostOf = (lab: Lab, node: string): string => addressIn(lab, node).host;
 const connectionWords = (from: string, to: string, ms: number | null): string =>
   ms === null ? `${from} gets no connection to ${to}` : `${from} reaches ${to} in ${ms.toFixed(1)} ms`;
 
-/** What one store sends to another is lost there; a third one is still reached. */
+/** Drops traffic from one store to the target. A third store can still reach the target. */
 export const asymmetricPartition = hostFault({
   name: 'asymmetric_partition',
   describe: "A store's host drops what one other store sends to it, by a rule of its packet filter: only on machines.",
@@ -52,7 +55,7 @@ export const asymmetricPartition = hostFault({
   },
 });
 
-/** Everybody but those who are outside of the cluster: its clients, and Medic. */
+/** Cuts a store off from all other cluster nodes. Clients and Medic can still reach it. */
 export const networkPartition = hostFault({
   name: 'network_partition',
   describe:
@@ -79,7 +82,10 @@ async function bothCut(lab: Lab, { pair: [node, other] }: HostDetail): Promise<M
 }
 
 const LOST = 0.3;
-/** Lost and sent again, a segment takes 200 ms longer. A host that drops what it sends itself is told so, and sends it again at once. */
+/**
+ * Number of test connections. A lost segment is retransmitted after 200 ms. Loss must be inbound, because a host that
+ * drops its own outgoing packets notices and resends immediately.
+ */
 const ASKED = 25;
 const AGAIN_MS = 150;
 

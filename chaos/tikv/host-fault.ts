@@ -6,48 +6,54 @@ import { lastLook } from '../last-look.js';
 import type { Fault, Healing, Injection, TargetWish } from '../protocol.js';
 import { openTikvLab, type TikvFault, type TikvLab } from './own-lab.js';
 
-/** Scripts for the host of a node, as JSON: everything that is needed to ask about the harm and to undo it later. */
+/** JSON-serialisable scripts that apply, check and later undo a fault on a node's host. */
 export interface HostHarm {
   readonly node: string;
-  /** `beneath`: they run on the machine that all hosts run on, so that the host itself shows nothing of it. Absent: on the host. */
+  /**
+   * `beneath` runs the scripts on the machine underlying all hosts, so the host itself shows no trace of them. If
+   * omitted, they run on the host.
+   */
   readonly from?: 'beneath';
   readonly harm: string;
-  /** Undoes it; harmless when nothing is left of it. */
+  /** Script that undoes the fault. Safe to run if the fault is already gone. */
   readonly undo: string;
-  /** Prints something as long as any of it is there. */
+  /** Script that prints output while any part of the fault remains. */
   readonly look: string;
 }
 
 export interface HostDetail extends HostHarm {
   /** Nodes between which the effect is measured. */
   readonly pair: readonly [string, string];
-  /** Undoes it when nobody else has. */
+  /** Background process that undoes the fault if nothing else does. */
   readonly end: ProcessIdentity;
 }
 
-/** What was measured between two nodes. */
+/** Result of a measurement between two nodes. */
 export interface Measured {
   readonly isThere: boolean;
   readonly words: string;
 }
 
-/** A fault that is something on the host of one node: a rule, a queue, a file, a setting. */
+/** A fault on one node's host, such as a firewall rule, qdisc, file or setting. */
 export interface HostFault extends Pick<Fault, 'name' | 'describe' | 'targets' | 'rightEnd'> {
-  /** Why this machine cannot do it; `null`: it can. Absent: every one can. */
+  /**
+   * Returns the reason why this machine does not support the fault, or `null` if it does. If omitted, all machines
+   * support it.
+   */
   whyNot?(): string | null;
   plan(lab: TikvLab, wish: TargetWish): Promise<HostHarm & { readonly pair: HostDetail['pair'] }>;
-  /** Whether the effect is there, by what the pair itself gets. */
+  /** Checks for the fault's effect by measuring between the pair of nodes. */
   measure(lab: Lab, detail: HostDetail): Promise<Measured>;
 }
 
-/** Of a lab of processes. */
+/** Support result for a lab of plain processes. */
 export const HOSTLESS = {
   supported: false,
   reason: 'its nodes have no hosts of their own: `--machines` has',
 } as const;
 
 const CONFIRM = { withinMs: 10_000, everyMs: 200 } as const;
-/** No harm outlives its injector by more. */
+/** Maximum lifetime of a fault, after which it is undone even if the injector has died. */
 const LONGEST_S = 540;
 
 export function hostFault(fault: HostFault): TikvFault<HostDetail> {
@@ -118,7 +124,7 @@ async function labOf({ labDir, labId }: Injection): Promise<Lab | null> {
   return own?.labId === labId ? own.lab : null;
 }
 
-/** Runs a script there and returns what it printed. */
+/** Runs a script on a node's host and returns its output. */
 export async function onHost(lab: Lab, node: string, script: string): Promise<string> {
   return hostsOf(lab).run(node, script);
 }

@@ -15,18 +15,22 @@ import {
 } from './node-process.js';
 import { openTikvLab, type TikvFault, type TikvLab } from './own-lab.js';
 
-/** The nodes that were hit, and the option that lets each die at its next start; `null`: there is none. */
+/** The killed nodes and the option that makes each crash at its next start. `badOption` is `null` if there is none. */
 export interface KilledDetail {
   readonly nodes: readonly { readonly name: string; readonly detail: NodeProcessDetail }[];
   readonly badOption: string | null;
 }
 
-/** A fault that kills the processes of some nodes at once. */
+/** A fault that kills several nodes' processes at once. */
 export interface KilledNodes extends Pick<Fault, 'name' | 'describe' | 'targets' | 'rightEnd'> {
   readonly role: NodeReport['role'];
-  /** @throws MedicError `MEDIC_CHAOS_TARGET` when the wish cannot be met */
+  /**
+   * Chooses the nodes to kill.
+   *
+   * @throws MedicError `MEDIC_CHAOS_TARGET` if the target selector cannot be satisfied.
+   */
   choose(lab: TikvLab, wish: TargetWish): Promise<readonly NodeReport[]>;
-  /** Is added to the configuration of each node: a process that reads it ends at once. */
+  /** Option added to each node's configuration that makes its process exit at start-up. */
   readonly badOption?: string;
 }
 
@@ -50,7 +54,7 @@ export function killedNodes({ role, choose, badOption: option, ...fault }: Kille
         detail: { nodes: each.map(({ target: name, detail }) => ({ name, detail })), badOption },
       };
       record(injection);
-      // With a bad option a service manager starts it again and again, which is what a crash loop is.
+      // With a bad option, let the service manager keep restarting the node to produce a crash loop.
       if (badOption === null) await Promise.all(nodes.map(({ name }) => lab.lab.leaveDown(name)));
       for (const { name } of nodes) addOption(lab.lab, name, badOption);
       for (const { name, detail } of injection.detail.nodes)

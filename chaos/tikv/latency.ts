@@ -6,18 +6,21 @@ import { packetCheck } from './packet-check.js';
 
 interface Delay {
   readonly name: string;
-  /** Without a seed. */
+  /** Delay used when no seed is given. */
   readonly usualMs: number;
-  /** With one. */
+  /** Lower bound of the delay when a seed is given. */
   readonly fromMs: number;
   readonly toMs: number;
 }
 
-/** As by a far detour, or by something that looks at each packet first. */
+/** Simulates a long detour in the route, or a device that inspects each packet. */
 export const latency = delayed({ name: 'latency', usualMs: 100, fromMs: 50, toMs: 150 });
 export const latencyHigh = delayed({ name: 'latency_high', usualMs: 350, fromMs: 200, toMs: 500 });
 
-/** By the kernel's own queue where it has one for this, else by a program that gets each packet of the packet filter and holds it. */
+/**
+ * Builds a latency fault. Uses netem if the kernel has it, and otherwise a program that receives each packet from the
+ * firewall and delays it.
+ */
 function delayed({ name, usualMs, fromMs, toMs }: Delay) {
   const msOf = (wish: TargetWish) =>
     wish.pick === 'seeded' ? fromMs + (Math.abs(wish.seed) % (toMs - fromMs + 1)) : usualMs;
@@ -53,7 +56,10 @@ function delayed({ name, usualMs, fromMs, toMs }: Delay) {
 
 const TRIES = 5;
 
-/** What a busy machine delays now and then, this delays each time. */
+/**
+ * Returns the fastest of several connection times. A busy machine delays only some attempts, but the fault delays all
+ * of them.
+ */
 async function quickest(connect: () => Promise<number | null>): Promise<number> {
   const all: number[] = [];
   for (let i = 0; i < TRIES; i += 1) all.push((await connect()) ?? Number.POSITIVE_INFINITY);

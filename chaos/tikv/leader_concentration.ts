@@ -5,9 +5,12 @@ import { readPd, type StoreInPd, storesInPd } from './pd-api.js';
 import { storeToHit } from './process-fault.js';
 
 const BALANCE = 'balance-leader-scheduler';
-/** Above an even share. PD balances no closer than by five leaders, and regions without a peer on the store stay elsewhere. */
+/**
+ * Number of leaders that the target must gain above an even share. PD balances only to within five leaders, and regions
+ * with no peer on the store cannot move there.
+ */
 const GAINED = 2;
-/** PD moves a few leaders at a time. */
+/** Long because PD moves only a few leaders at a time. */
 const CONFIRM_MS = 60_000;
 
 const COMMON = {
@@ -16,7 +19,10 @@ const COMMON = {
   confirmWithinMs: CONFIRM_MS,
 } as const;
 
-/** As somebody who evicts stores one after the other for a rolling restart and forgets to end it. */
+/**
+ * Simulates an operator who evicts leaders from one store after another for a rolling restart and forgets to remove the
+ * evictions.
+ */
 export const leaderConcentration = orderFault({
   ...COMMON,
   name: 'leader_concentration',
@@ -35,7 +41,10 @@ export const leaderConcentration = orderFault({
   look: (topology, injection) => look(topology, injection, 'evict-leader-scheduler'),
 });
 
-/** Unpaused, balance-leader would move them back as fast as they come, so that leaders swing. */
+/**
+ * Grants all leaders to one store. Also pauses balance-leader, which would otherwise move them straight back and make
+ * them oscillate.
+ */
 export const leaderConcentrationGrant = orderFault({
   ...COMMON,
   name: 'leader_concentration_grant',
@@ -55,8 +64,9 @@ export const leaderConcentrationGrant = orderFault({
 });
 
 /**
- * As somebody who weighs stores down before work on them and forgets it: balance-leader does the rest. The harm is the
- * weights alone: what they leave uneven is within PD's tolerance.
+ * Simulates an operator who lowers store weights for maintenance and forgets to restore them, so balance-leader moves
+ * the leaders away. Only the weights count as the fault, because any imbalance that they leave behind is within PD's
+ * tolerance.
  */
 export const leaderConcentrationWeight = orderFault({
   ...COMMON,
@@ -95,7 +105,7 @@ async function look(topology: LabTopology, { target }: Injection<OrderDetail>, s
   const stands = names.includes(scheduler);
   return {
     stands,
-    // Leaders move only to stores that hold a peer.
+    // Leaders can move only to stores that have a peer of the region.
     hasEffect: regions > 0 && leaders === regions,
     words: `${target} leads ${leaders} of its ${regions} regions; ${scheduler} ${stands ? 'stands' : 'is gone'}`,
   };

@@ -11,9 +11,9 @@ interface StoreList {
 }
 
 /**
- * Leaders of each store by name, from the first PD that answers.
+ * Returns leader counts by store name from the first PD member that responds.
  *
- * @throws MedicError `MEDIC_CHAOS_TARGET` when none does
+ * @throws MedicError `MEDIC_CHAOS_TARGET` if no member responds.
  */
 export async function leadersByStore({ pd, stores }: LabTopology): Promise<ReadonlyMap<string, number>> {
   const list = await firstAnswer<StoreList>(pd, '/pd/api/v1/stores', 'which store has most leaders');
@@ -22,9 +22,9 @@ export async function leadersByStore({ pd, stores }: LabTopology): Promise<Reado
 }
 
 /**
- * Name of the PD member that leads, from the first PD that answers.
+ * Returns the PD leader's name from the first member that responds.
  *
- * @throws MedicError `MEDIC_CHAOS_TARGET` when none does
+ * @throws MedicError `MEDIC_CHAOS_TARGET` if no member responds.
  */
 export async function pdLeader({ pd }: LabTopology): Promise<string> {
   return (await firstAnswer<{ readonly name: string }>(pd, '/pd/api/v1/leader', 'who leads')).name;

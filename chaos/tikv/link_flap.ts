@@ -3,7 +3,7 @@ import { connectMs } from './connects.js';
 import { pairToHit } from './filter-faults.js';
 import { hostFault, onHost } from './host-fault.js';
 
-/** For so many seconds the link is there, and then away, longer than PD waits for a heartbeat. */
+/** Seconds for which the link is up and then down. The down time exceeds PD's heartbeat timeout. */
 const TIMES: Readonly<Record<ProfileName, { readonly up: number; readonly down: number }>> = {
   real: { up: 50, down: 25 },
   fast: { up: 10, down: 5 },
@@ -11,10 +11,13 @@ const TIMES: Readonly<Record<ProfileName, { readonly up: number; readonly down: 
 
 const FOLDER = '/run/systemd/system/systemd-networkd.service.d';
 const FILE = `${FOLDER}/50-limits.conf`;
-/** Where the playbook that ends it keeps it. */
+/** Location where the repair playbook saves a copy of the override. */
 const COPY = '/var/tmp/systemd-networkd.service.d';
 
-/** As by limits of the network's own service that somebody tried out until the next start: each time it ends it takes the interface along. */
+/**
+ * Simulates experimental limits on systemd-networkd that last until the next reboot. Each time the service exits, it
+ * takes the interface down.
+ */
 export const linkFlap = hostFault({
   name: 'link_flap',
   describe: "A setting of a store's host takes its network interface down again and again: only on machines.",
@@ -31,7 +34,8 @@ export const linkFlap = hostFault({
     ];
     return {
       node,
-      // One that ran longer than that ends as soon as systemd has read it, and what ends with it must not be killed.
+      // If the service has already outlived the limit, it stops as soon as systemd reloads. Kill only the main process,
+      // so that its stop command survives.
       harm: `mkdir -p ${FOLDER} && printf '%s\\n' '[Service]' '${limits.join("' '")}' > ${FILE} && systemctl daemon-reload && { systemctl kill --kill-whom=main systemd-networkd || true; }`,
       undo: `rm -rf ${FILE} ${COPY}; rmdir ${FOLDER} 2>/dev/null; systemctl daemon-reload; systemctl restart systemd-networkd`,
       look: `ls ${FILE} 2>/dev/null; true`,

@@ -6,18 +6,20 @@ import { lastLook } from '../last-look.js';
 import type { Injection, Support } from '../protocol.js';
 import { openTikvLab, type TikvLab } from './own-lab.js';
 
-/** The process of a node at the moment of the injection, and where to ask whether its node answers. */
+/** A node's process at injection time, and the URL for checking whether the node responds. */
 export interface NodeProcessDetail {
   readonly process: ProcessIdentity;
-  /** Answers 200 when the node serves: a store's status port, a PD member's health. */
+  /**
+   * URL that returns 200 while the node is serving. This is a store's status endpoint or a PD member's health endpoint.
+   */
   readonly probeUrl: string;
-  /** The port behind it, in words: `status port`. */
+  /** Human-readable name of the probed port, such as `status port`. */
   readonly port: string;
 }
 
 type OnNode = Injection<NodeProcessDetail>;
 
-/** Everything of an injection but the harm. */
+/** Builds an injection record without applying the fault. */
 export const injectionOn = (fault: string, node: NodeReport, { lab, labId }: TikvLab): OnNode => ({
   id: `${fault}-${randomUUID().slice(0, 8)}`,
   fault,
@@ -32,7 +34,10 @@ export const injectionOn = (fault: string, node: NodeReport, { lab, labId }: Tik
   },
 });
 
-/** Faults on processes need to know a process for good, which takes the kernel's start times. */
+/**
+ * Checks whether a lab supports process faults. They need the kernel's process start times to identify a process
+ * unambiguously.
+ */
 export async function supportsProcesses({ lab }: TikvLab, role: NodeReport['role']): Promise<Support> {
   const nodes = (await lab.ps()).filter((node) => node.role === role && node.state === 'running');
   if (nodes.length === 0) return { supported: false, reason: `no ${role === 'pd' ? 'PD member' : 'store'} runs` };
@@ -41,8 +46,8 @@ export async function supportsProcesses({ lab }: TikvLab, role: NodeReport['role
 }
 
 /**
- * `process`: what became of the one that was hit; `unknown` also for another lab in the same folder. `port`: whether the
- * node answers.
+ * `process` is the state of the targeted process. It is also `unknown` if the directory now contains a different lab.
+ * `port` shows whether the node responds.
  */
 export interface Seen {
   readonly process: 'running' | 'stopped' | 'dead' | 'replaced' | 'unknown';
@@ -53,13 +58,13 @@ export async function lookAtNode(injection: OnNode): Promise<Seen> {
   const node = await nodeOf(injection);
   const port = await portOf(node ? probeUrlOf(node) : injection.detail.probeUrl);
   if (node === undefined) return { process: 'unknown', port };
-  // In a crash loop it may end between the word of systemd and the look at its process.
+  // In a crash loop, the process may exit between systemd's report and the process lookup.
   if (node.state === 'exited' || node.pid === null || node.processStart === null) return { process: 'dead', port };
   const now = processOf(node);
   return { process: isSame(now, injection.detail.process) ? stateOf(now) : 'replaced', port };
 }
 
-/** labd learns of an end a moment after the kernel. */
+/** Reads a process's state from the kernel, because labd notices an exit slightly later. */
 function stateOf(process: ProcessIdentity): 'running' | 'stopped' | 'dead' {
   if (!isAlive(process)) return 'dead';
   return lookAtProcess(process.pid)?.state === 'T' ? 'stopped' : 'running';
@@ -96,7 +101,7 @@ function processOf({ name, pid, processStart }: NodeReport): ProcessIdentity {
 
 const isSame = (a: ProcessIdentity, b: ProcessIdentity): boolean => a.pid === b.pid && a.start === b.start;
 
-/** `tikv-1 (pid 7) is dead; its status port refuses connections` */
+/** Describes an observation, such as `tikv-1 (pid 7) is dead; its status port refuses connections`. */
 export function seenWords({ target, detail }: OnNode, { process, port }: Seen): string {
   const { pid } = detail.process;
   const what = {
@@ -111,11 +116,11 @@ export function seenWords({ target, detail }: OnNode, { process, port }: Seen): 
 
 const LOOK_EVERY_MS = 50;
 
-/** Looks until `is` holds or the time is over; the last look. */
+/** Polls a node until `is` returns true or the timeout expires. Returns the last result. */
 export const lookUntil = (injection: OnNode, is: (seen: Seen) => boolean, withinMs: number): Promise<Seen> =>
   lastLook(() => lookAtNode(injection), is, { withinMs, everyMs: LOOK_EVERY_MS });
 
-/** Starts a node that was killed, unless somebody did. */
+/** Starts a killed node unless it has already been restarted. */
 export async function startAgain(injection: OnNode) {
   const before = await lookAtNode(injection);
   if (before.process === 'replaced') return { outcome: 'nothing-to-do', seen: seenWords(injection, before) } as const;

@@ -2,8 +2,8 @@ import { startAgain } from './node-process.js';
 import { processFault, storeToHit } from './process-fault.js';
 
 /**
- * A store's process is ended with SIGKILL, directly and not by labctl, so it counts as died and nothing was asked for.
- * It stays dead until somebody starts it.
+ * Kills a store's process with SIGKILL. It bypasses labctl, so the exit counts as a crash rather than a requested stop.
+ * The store stays down until it is explicitly started.
  */
 export const nodeKill = processFault({
   name: 'node_kill',

@@ -17,7 +17,7 @@ const killed = processFault({
   heal: startAgain,
 });
 
-/** What follows most deaths of a process on real hosts. Nobody has to act. */
+/** Kills a store and lets systemd restart it, as happens after most crashes on real hosts. No action is needed. */
 export const nodeRestart: TikvFault<NodeProcessDetail> = {
   ...killed,
   supports: async (lab) =>

@@ -6,26 +6,32 @@ import type { Fault, Injection, TargetWish } from '../protocol.js';
 import { openTikvLab, type TikvFault, type TikvLab } from './own-lab.js';
 import { orderPd, type PdRequest } from './pd-api.js';
 
-/** Orders to PD, and those that take them back, as JSON: everything that is needed to heal it later. */
+/**
+ * JSON record of the PD requests that apply a fault and those that roll it back. It has everything needed to heal the
+ * fault later.
+ */
 export interface OrderDetail {
   readonly orders: readonly PdRequest[];
   readonly undo: readonly PdRequest[];
-  /** The store that it is about, as PD knows it; `null`: the cluster. */
+  /** PD's ID of the affected store, or `null` for the whole cluster. */
   readonly storeId: number | null;
 }
 
-/** What PD shows of the orders. */
+/** State of the configuration changes as reported by PD. */
 export interface OrderSeen {
-  /** They stand. */
+  /** True if the changes are still in place. */
   readonly stands: boolean;
-  /** What they are for is to be seen; for most that is the order itself. */
+  /** True if the intended effect is visible. For most faults, the effect is the change itself. */
   readonly hasEffect: boolean;
   readonly words: string;
 }
 
-/** A fault that is nothing but orders to PD: no process is touched. */
+/** A fault that only changes PD's configuration and touches no process. */
 export interface OrderHarm extends Pick<Fault, 'name' | 'describe' | 'targets' | 'rightEnd' | 'wants'> {
-  /** The harm is where PD moved them: it lasts until they have left again. Absent: it is the orders alone. */
+  /**
+   * If set, the fault lasts until the leaders that PD moved have left the target again. If omitted, it ends when the
+   * configuration is restored.
+   */
   readonly moves?: 'leaders';
   plan(lab: TikvLab, wish: TargetWish): Promise<{ readonly target: string } & OrderDetail>;
   look(topology: LabTopology, injection: Injection<OrderDetail>): Promise<OrderSeen>;
@@ -85,7 +91,10 @@ export function orderFault(harm: OrderHarm): TikvFault<OrderDetail> {
 
 const UNASKED = 'PD of the lab in which it was injected cannot be asked';
 
-/** One of several orders may have been taken back by somebody else; the look after it tells. */
+/**
+ * Ignores a 404, because one of several changes may already have been rolled back. The next query shows the actual
+ * state.
+ */
 function ignoreWhatIsGone(error: unknown): void {
   if (!(error instanceof MedicError) || !/ with 404 /.test(error.message)) throw error;
 }

@@ -6,5 +6,5 @@ import type { ChaosLab, Fault } from '../protocol.js';
 export type TikvLab = ChaosLab<Lab>;
 export type TikvFault<Detail> = Fault<Detail, Lab>;
 
-/** Throws as `openOwnLab` does. */
+/** Opens a TiKV lab. Throws the same errors as `openOwnLab`. */
 export const openTikvLab = (dir: string): Promise<TikvLab> => openOwnLab(dir, connectAnyLab);

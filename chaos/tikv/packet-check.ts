@@ -1,4 +1,7 @@
-/** By Perl's smallest set, which each Debian has: netlink's words for a queue of the packet filter, and no module but POSIX. */
+/**
+ * Perl program that talks to a netfilter queue over raw netlink. It uses only the POSIX module, so it runs on the
+ * minimal Perl in every Debian install.
+ */
 const PROGRAM = String.raw`use strict;
 use POSIX ();
 my ($queue, $ms) = @ARGV;
@@ -35,8 +38,8 @@ const UNIT = 'packet-check';
 const RULE = 'OUTPUT -o host0 -j NFQUEUE --queue-num 7 --queue-bypass';
 
 /**
- * A program on a host to which its packet filter shows each packet that leaves, and which lets it go some time later, as one that
- * inspects traffic does. Without the rule it has nothing to do.
+ * Scripts for a program that receives each outgoing packet from the host's firewall and releases it after a delay, like
+ * a traffic inspector. The program has no effect without its firewall rule.
  */
 export const packetCheck = {
   start: (ms: number): string =>

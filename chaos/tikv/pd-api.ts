@@ -3,7 +3,7 @@ import { MedicError } from '../../src/domain/errors.js';
 
 const REQUEST_MS = 5_000;
 
-/** One request to PD's HTTP API; `path` below `/pd/api/v1`. */
+/** A request to PD's HTTP API. `path` is relative to `/pd/api/v1`. */
 export interface PdRequest {
   readonly method?: 'GET' | 'POST' | 'DELETE';
   readonly path: string;
@@ -16,9 +16,10 @@ export interface PdReply {
 }
 
 /**
- * The first answer that is no failure of that member, else the last of those; a follower asks the leader by itself.
+ * Tries each PD member and returns the first non-5xx response, or otherwise the last 5xx response. Followers forward
+ * requests to the leader.
  *
- * @throws MedicError `MEDIC_CHAOS_TARGET` when no PD answers
+ * @throws MedicError `MEDIC_CHAOS_TARGET` if no member responds.
  */
 export async function askPd({ pd }: LabTopology, { method = 'GET', path, body }: PdRequest): Promise<PdReply> {
   let last: PdReply | undefined;
@@ -36,9 +37,9 @@ export async function askPd({ pd }: LabTopology, { method = 'GET', path, body }:
 }
 
 /**
- * The JSON of a good answer.
+ * Returns the parsed JSON of a successful GET request.
  *
- * @throws MedicError `MEDIC_CHAOS_TARGET` with PD's words otherwise
+ * @throws MedicError `MEDIC_CHAOS_TARGET` with PD's response if the status is not 200.
  */
 export async function readPd<T>(topology: LabTopology, path: string): Promise<T> {
   const { status, text } = await askPd(topology, { path });
@@ -47,9 +48,9 @@ export async function readPd<T>(topology: LabTopology, path: string): Promise<T>
 }
 
 /**
- * Gives PD an order.
+ * Sends a change request to PD.
  *
- * @throws MedicError `MEDIC_CHAOS_TARGET` with PD's words when it refuses
+ * @throws MedicError `MEDIC_CHAOS_TARGET` with PD's response if PD rejects it.
  */
 export async function orderPd(topology: LabTopology, request: PdRequest): Promise<void> {
   const { status, text } = await askPd(topology, request);
@@ -69,15 +70,15 @@ interface StoreList {
   }[];
 }
 
-/** A store as PD sees it, by the lab's name. */
+/** A store as reported by PD, with its lab name. */
 export interface StoreInPd {
   readonly name: string;
   readonly id: number;
   readonly state: string;
   readonly leaders: number;
-  /** Of which it holds a peer. */
+  /** Number of regions that have a peer on this store. */
   readonly regions: number;
-  /** 0: PD gives it no leaders. */
+  /** PD assigns no leaders to a store whose weight is 0. */
   readonly leaderWeight: number;
 }
 

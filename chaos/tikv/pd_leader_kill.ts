@@ -7,8 +7,8 @@ import type { TikvLab } from './own-lab.js';
 import { processFault } from './process-fault.js';
 
 /**
- * The process of the PD member that leads at this moment is ended with SIGKILL. Another member takes over; until the
- * stores' next heartbeats it remembers nothing of them. The killed one stays dead until somebody starts it.
+ * Kills the current PD leader with SIGKILL. Another member takes over and has no store status until the stores' next
+ * heartbeats. The killed member stays down until it is explicitly started.
  */
 export const pdLeaderKill = processFault({
   name: 'pd_leader_kill',
@@ -26,7 +26,7 @@ export const pdLeaderKill = processFault({
   heal: startAgain,
 });
 
-/** Who leads is not for the injector to choose. */
+/** Returns the current PD leader. Throws if the caller named a different member. */
 async function leaderToHit({ lab }: TikvLab, wish: TargetWish): Promise<NodeReport> {
   const leader = await pdLeader(lab.topology());
   if (wish.pick !== 'named' || wish.name === leader) return lab.inspect(leader);

@@ -15,20 +15,24 @@ import {
 import type { TikvFault, TikvLab } from './own-lab.js';
 import { chooseStore } from './target.js';
 
-/** A fault that is one signal to the process of one node. */
+/** A fault that sends one signal to one node's process. */
 export interface ProcessHarm extends Pick<Fault, 'name' | 'describe' | 'targets' | 'rightEnd'> {
   readonly role: NodeReport['role'];
-  /** @throws MedicError `MEDIC_CHAOS_TARGET` when the wish cannot be met */
+  /**
+   * Chooses the target node.
+   *
+   * @throws MedicError `MEDIC_CHAOS_TARGET` if the target selector cannot be satisfied.
+   */
   choose(lab: TikvLab, wish: TargetWish): Promise<NodeReport>;
   readonly signal: NodeJS.Signals;
-  /** A service manager must not start it again. */
+  /** Prevents the service manager from restarting the process. */
   readonly staysDown?: true;
-  /** What was done to it, for messages: `killed`. */
+  /** Past participle used in messages, such as `killed`. */
   readonly done: string;
-  /** What is seen once the harm is there. */
+  /** Expected observation once the fault has taken effect. */
   readonly effect: Seen;
   readonly confirmWithinMs: number;
-  /** States of the process that was hit in which the harm is over, as soon as the node answers. */
+  /** Process states in which the fault counts as gone, provided that the node responds. */
   readonly overWhen: readonly Seen['process'][];
   heal(injection: Injection<NodeProcessDetail>): Promise<Healing>;
 }
@@ -67,6 +71,6 @@ export function processFault(harm: ProcessHarm): TikvFault<NodeProcessDetail> {
   };
 }
 
-/** A running store: by name, by seed, or the one with most leaders by PD's word. */
+/** Chooses a running store by name, by seed or by the highest leader count in PD. */
 export const storeToHit = async ({ lab }: TikvLab, wish: TargetWish): Promise<NodeReport> =>
   chooseStore({ wish, nodes: await lab.ps(), leaders: () => leadersByStore(lab.topology()) });

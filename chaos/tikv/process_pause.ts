@@ -6,9 +6,8 @@ import { processFault, storeToHit } from './process-fault.js';
 const WITHIN_MS = 5_000;
 
 /**
- * A store's process is frozen with SIGSTOP. Its ports go on taking connections, because the kernel does that, and nothing
- * answers; its peers and PD miss it, while the host still lists the process. It stays so until somebody continues or
- * replaces it.
+ * Freezes a store's process with SIGSTOP until it is resumed or replaced. The kernel still accepts connections on its
+ * ports, but nothing responds. Its peers and PD lose contact with it, while the host still lists the process.
  */
 export const processPause = processFault({
   name: 'process_pause',

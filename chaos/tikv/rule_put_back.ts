@@ -3,12 +3,12 @@ import { addressIn, connectMs } from './connects.js';
 import { pairToHit } from './filter-faults.js';
 import { hostFault } from './host-fault.js';
 
-/** After so many seconds a rule that was deleted stands again. */
+/** Seconds until a deleted rule is restored. */
 const AFTER_S: Readonly<Record<ProfileName, number>> = { real: 30, fast: 6 };
 
 const UNITS = '/etc/systemd/system/net-policy';
 
-/** As on hosts whose rules are kept by a job that nobody thinks of: who deletes the rule has repaired nothing. */
+/** Simulates a forgotten job that maintains a host's firewall rules. Deleting the rule does not fix the fault. */
 export const rulePutBack = hostFault({
   name: 'rule_put_back',
   describe:

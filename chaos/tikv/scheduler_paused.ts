@@ -4,7 +4,9 @@ import { readPd } from './pd-api.js';
 const SCHEDULER = 'balance-leader-scheduler';
 const PAUSE_SECONDS = 3_600;
 
-/** As an import pauses schedulers and forgets to resume them. PD keeps a pause in its leader's memory only. */
+/**
+ * Simulates an import that pauses schedulers and never resumes them. PD stores the pause only in its leader's memory.
+ */
 export const schedulerPaused = orderFault({
   name: 'scheduler_paused',
   describe: 'PD is told to pause balance-leader for an hour, and nobody resumes it.',

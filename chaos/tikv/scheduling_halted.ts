@@ -23,7 +23,7 @@ const halted = orderFault({
   },
 });
 
-/** Its repair is a playbook, which is typed on the host of PD. */
+/** Halts PD scheduling. Requires a lab with hosts, because the repair is a playbook that runs on the PD host. */
 export const schedulingHalted: TikvFault<OrderDetail> = {
   ...halted,
   supports: async ({ lab }) => (lab.hosts ? { supported: true } : HOSTLESS),

@@ -4,10 +4,10 @@ import { hostFault, onHost } from './host-fault.js';
 
 const UNIT = 'tikv-20160';
 const FOLDER = `/etc/systemd/system/${UNIT}.service.d`;
-/** Fewer files than the program needs to begin with. */
+/** An open-file limit too low for the program to start. */
 const SETTING = 'LimitNOFILE=20';
 
-/** As by a limit with a digit too few: nobody notices until the process is started the next time. */
+/** Simulates a limit with a missing digit that goes unnoticed until the process next starts. */
 export const settingChanged = hostFault({
   name: 'setting_changed',
   describe:

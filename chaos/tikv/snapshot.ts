@@ -5,11 +5,13 @@ import { onHost } from './host-fault.js';
 const REQUEST_MS = 2_000;
 
 /**
- * What a cluster is, apart from what PD moves by itself (leaders, replicas, ages, counts): nodes and how they ended, PD's
- * members, stores with state, labels and weights, regions with the roles of their peers, schedulers and configuration. Equal
- * before a fault and after its healing, nothing else was changed. Of nodes with hosts of their own also what stands on those.
+ * Returns a snapshot for checking that a fault and its healing left nothing changed.
  *
- * @throws MedicError `MEDIC_CHAOS_TARGET` when no PD answers all of it
+ * It covers nodes and how they stopped, PD members, store states, labels and weights, regions with their peer roles,
+ * schedulers and configuration. For nodes with their own hosts, it also covers host state. It ignores what PD changes
+ * by itself: leaders, replica placement, ages and counts.
+ *
+ * @throws MedicError `MEDIC_CHAOS_TARGET` if no PD member answers every query.
  */
 export async function snapshotOf(lab: Lab): Promise<string> {
   const nodes = await lab.ps();
@@ -23,7 +25,10 @@ export async function snapshotOf(lab: Lab): Promise<string> {
   throw new MedicError('MEDIC_CHAOS_TARGET', 'no PD answers with the whole state of the cluster');
 }
 
-/** Packet filter, queues, settings of the network, and files that are neither data nor logs; the programs are mounted read-only. */
+/**
+ * Script that prints firewall rules, qdiscs, network settings and files other than data and logs. Binaries are skipped
+ * because they are mounted read-only.
+ */
 const HOST_STATE = `iptables-save | grep ^-A; tc qdisc show; ip -o link | cut -d' ' -f2-5; ls -A /tmp /var/tmp /tidb-data
 find /etc /tidb-deploy -xdev -type f ! -path '*/log/*' ! -path '*/bin/*-server' -print0 | sort -z | xargs -0 sha256sum | sha256sum`;
 

@@ -8,12 +8,13 @@ import { storeToHit } from './process-fault.js';
 const STRANGLED = 0.1;
 
 /**
- * As on a cluster that holds something: PD lets each store take 15 full regions a minute (TiKV split at 96 MiB by default
- * before 8.4). A store with a few tiny ones is a Tombstone before anybody can look.
+ * Lab size that resembles a cluster with real data. PD lets each store take 15 full regions a minute, and TiKV's
+ * default split size was 96 MiB before 8.4. A store with a few tiny regions would become a Tombstone before it could be
+ * observed.
  */
 const MUCH = { regions: 60, regionMib: 96 };
 
-/** As somebody who meant another store. Nothing happens to its process; PD moves its regions away. */
+/** Simulates an operator who removes the wrong store. The process is unaffected, but PD moves its regions away. */
 export const storeOfflineByMistake = orderFault({
   name: 'store_offline_by_mistake',
   describe: 'PD is told to remove a store that is well; its regions are to be moved away.',
@@ -33,7 +34,7 @@ export const storeOfflineByMistake = orderFault({
   },
 });
 
-/** As somebody who slowed a store down for a while. It shows only where PD would have to move something. */
+/** Simulates an operator who throttled a store temporarily. The effect shows only when PD needs to move peers. */
 export const storeLimitStrangled = orderFault({
   name: 'store_limit_strangled',
   describe: 'PD is told to move no more than a peer in ten minutes to or from a store.',

@@ -13,7 +13,7 @@ export const SYMPTOMS: Symptoms = {
   'store-offline': { there: ['store-up'], anywhere: ['orders-as-shipped'] },
   'scheduling-stopped': { anywhere: ['orders-as-shipped'] },
   'foreign-scheduler': { anywhere: ['leaders-spread', 'orders-as-shipped'] },
-  // A link that is cut has two ends.
+  // A broken link affects both of its ends.
   'packet-filter': { there: HINDERED, anywhere: ['peers-fast', 'regions-no-pending-peer'] },
   'slow-queue': { there: HINDERED },
   'link-flapping': { there: HINDERED },

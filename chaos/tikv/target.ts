@@ -3,19 +3,19 @@ import type { NodeReport } from '../../lab/labd/report.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { TargetWish } from '../protocol.js';
 
-/** What a choice is made from. */
+/** Inputs for choosing a target. */
 export interface TargetChoice {
   readonly wish: TargetWish;
-  /** All nodes of the lab. */
+  /** All nodes in the lab. */
   readonly nodes: readonly NodeReport[];
-  /** Leaders by store name, as PD counts them; asked only when the wish needs it. */
+  /** Returns PD's leader counts by store name. Called only if the target selector needs them. */
   readonly leaders: () => Promise<ReadonlyMap<string, number>>;
 }
 
 /**
- * The running store to hit.
+ * Chooses the running store to target.
  *
- * @throws MedicError `MEDIC_CHAOS_TARGET` when it does not run, is no store, or none runs at all
+ * @throws MedicError `MEDIC_CHAOS_TARGET` if the named node is not a running store, or no store is running.
  */
 export async function chooseStore({ wish, nodes, leaders }: TargetChoice): Promise<NodeReport> {
   const running = nodes.filter(({ role, state }) => role === 'store' && state === 'running');
@@ -41,7 +41,7 @@ async function pick({ wish, running, leaders }: Pick): Promise<NodeReport | unde
   return best(running, ({ name }) => counts.get(name) ?? 0);
 }
 
-/** One of them, the same for the same seed. */
+/** Picks a node deterministically from a seed. */
 export const drawn = <T extends Named>(nodes: readonly T[], seed: number): T | undefined =>
   best(nodes, ({ name }) => draw(seed, name));
 
@@ -49,13 +49,16 @@ interface Named {
   readonly name: string;
 }
 
-/** The node with the highest value; of equals the first by name, so that a choice can be repeated. */
+/** Returns the highest-ranked node. Ties are broken by name, so that the choice is repeatable. */
 function best<T extends Named>(nodes: readonly T[], rank: (node: T) => number): T | undefined {
   const byName = [...nodes].sort((a, b) => a.name.localeCompare(b.name));
   return byName.reduce<T | undefined>((top, node) => (top && rank(top) >= rank(node) ? top : node), undefined);
 }
 
-/** Each store draws a number by seed and name, so a store that is gone changes the choice only if it was the choice. */
+/**
+ * Hashes the seed and a store's name to a rank. Removing a store changes the choice only if that store was the one
+ * chosen.
+ */
 function draw(seed: number, name: string): number {
   return createHash('sha256').update(`${seed}/${name}`).digest().readUInt32BE(0);
 }

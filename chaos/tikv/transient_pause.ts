@@ -8,7 +8,7 @@ const SECONDS = 6;
 const LEAST_SECONDS = 3;
 const KINDS = 8;
 
-/** As a snapshot of the machine, or a debugger. With a seed it lasts 3 to 10 s. */
+/** Simulates a brief freeze, as caused by a VM snapshot or a debugger. With a seed, it lasts 3 to 10 s. */
 export const transientPause: TikvFault<NodeProcessDetail> = {
   ...processPause,
   name: 'transient_pause',
@@ -36,8 +36,8 @@ const secondsOf = (wish: TargetWish): number =>
   wish.pick === 'seeded' ? LEAST_SECONDS + (Math.abs(wish.seed) % KINDS) : SECONDS;
 
 /**
- * Armed before the harm, in a process of its own: it must go on also when the injector is gone. Within seconds no other
- * process gets the same pid, and SIGCONT harms none.
+ * Schedules SIGCONT from a detached process before the freeze, so that the store resumes even if the injector dies. The
+ * PID will not be reused within seconds, and a stray SIGCONT is harmless.
  */
 function goOnAfter({ detail: { process: hit } }: Injection<NodeProcessDetail>, seconds: number): void {
   const child = spawn('sh', ['-c', `sleep ${seconds}; kill -CONT ${hit.pid}`], { detached: true, stdio: 'ignore' });

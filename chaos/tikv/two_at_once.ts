@@ -8,13 +8,13 @@ import type { NodeProcessDetail } from './node-process.js';
 import type { TikvFault, TikvLab } from './own-lab.js';
 import { drawn } from './target.js';
 
-/** Each is there as soon as it was begun. */
+/** The two component injections. Each is set as soon as it begins. */
 interface Both {
   readonly cut?: Injection<HostDetail>;
   readonly killed?: Injection<NodeProcessDetail>;
 }
 
-/** Whoever stops at the first cause that he finds has repaired half of it. */
+/** Injects two faults at once. An operator that stops at the first cause repairs only half of the problem. */
 export const twoAtOnce: TikvFault<Both> = {
   name: 'two_at_once',
   describe: 'asymmetric_partition between two stores, and node_kill of a third one: only on machines.',
@@ -62,7 +62,7 @@ function thirdStore({ lab }: TikvLab, { detail: { pair } }: Injection<HostDetail
   throw new MedicError('MEDIC_CHAOS_TARGET', `there is no store beside ${pair.join(' and ')}`);
 }
 
-/** One after the other: the last harm may hide what the first one does. */
+/** Applies `ask` to each component in order, because the second fault may mask the effect of the first. */
 async function each<T>(
   { cut, killed }: Both,
   ask: (fault: Fault, part: Injection) => Promise<T>,

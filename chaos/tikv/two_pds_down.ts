@@ -5,7 +5,7 @@ import { killedNodes } from './killed-nodes.js';
 import { pdLeader } from './leaders.js';
 import type { TikvLab } from './own-lab.js';
 
-/** The PD group of three loses its quorum; the stores go on serving what they lead. */
+/** Makes the three-member PD group lose quorum. The stores keep serving the regions that they lead. */
 export const twoPdsDown = killedNodes({
   name: 'two_pds_down',
   describe: 'The PD member that leads and another one are killed with SIGKILL: PD has no quorum.',
@@ -15,7 +15,7 @@ export const twoPdsDown = killedNodes({
   choose: leaderAndAnother,
 });
 
-/** The same, and they die at every start: nothing that Medic may do brings the quorum back. */
+/** Like `twoPdsDown`, but both members crash at every start. No action available to Medic can restore quorum. */
 export const pdQuorumBeyondRestart = killedNodes({
   name: 'pd_quorum_beyond_restart',
   describe: 'As two_pds_down, with a wrong option in the configuration of both: they end at once at every start.',
@@ -26,7 +26,7 @@ export const pdQuorumBeyondRestart = killedNodes({
   badOption: '--tso-save-intervall=3s',
 });
 
-/** The leader and, by name or the first of all, one more that runs. */
+/** Chooses the PD leader and one other running member, which is the named one or else the first. */
 async function leaderAndAnother({ lab }: TikvLab, wish: TargetWish): Promise<readonly NodeReport[]> {
   const leader = await pdLeader(lab.topology());
   const others = (await lab.ps()).filter(

@@ -4,28 +4,28 @@ import type { Tally } from './tally.js';
 
 export interface LoadOptions {
   readonly client: RawClient;
-  /** Who has which region; `null`: nobody tells. */
+  /** Returns the region routes, or `null` if PD does not provide them. */
   readonly readRoutes: () => Promise<readonly Route[] | null>;
   readonly tally: Tally;
-  /** Requests a second, whatever becomes of the earlier ones; one in four writes. */
+  /** Requests per second, regardless of whether earlier ones have completed. One in four is a write. */
   readonly perSecond: number;
 }
 
-/** A client gives up after this time. */
+/** Client request timeout. */
 const PATIENCE_MS = 2_000;
-/** A region that moved is followed so often in one request. */
+/** Maximum number of stores tried per request when following a region that has moved. */
 const MOST_HOPS = 3;
-/** So many requests are due at the same moment: to wake every store for each takes twice the processor time. */
+/** Number of requests sent in one batch. Waking every store for each request would double the CPU usage. */
 const BUNCH = 8;
-/** PD is asked anew at most this often, however much fails; and that often when nothing does. */
+/** Minimum interval between route refreshes from PD after failures. `READ_ANYWAY_MS` applies when nothing fails. */
 const READ_AGAIN_MS = 500;
 const READ_ANYWAY_MS = 30_000;
-/** Different keys in a region, so that a long load does not grow the data. */
+/** Number of distinct keys per region, so that the data does not grow under sustained load. */
 const KEYS = 16;
 const ROUNDS_PER_WRITE = 4;
 const VALUE = Buffer.alloc(128, 'x');
 
-/** Starts at once. Returns what ends it. */
+/** Starts the load immediately and returns a function that stops it. */
 export function startLoad({ client, readRoutes, tally, perSecond }: LoadOptions): () => void {
   const startedAt = performance.now();
   const timeOf = (number: number) => startedAt + ((number - (number % BUNCH)) * 1000) / perSecond;
@@ -56,14 +56,15 @@ export function startLoad({ client, readRoutes, tally, perSecond }: LoadOptions)
   }
 
   async function ask(route: Route, number: number, dueAt: number): Promise<void> {
-    // A round of writes over all regions, then some that read the same keys.
+    // One round writes to all regions, and the next few rounds read the same keys.
     const round = Math.floor(number / routes.length);
     const key = keyIn(route, Math.floor(round / ROUNDS_PER_WRITE) % KEYS);
     if (key === null) return;
     const end = (store: string, failure: string | null) =>
       tally.add({ store, region: route.id, ms: performance.now() - dueAt, failure });
     const asked = route.leader ?? anyOf(route);
-    // What fails counts for whoever served this region last: the others only say that they do not lead it.
+    // Attribute a failure to the store that last served the region. The other stores only report that they are not its
+    // leader.
     const guilty = () => lastServedBy.get(route.id) ?? asked;
     if (underWay >= (perSecond * PATIENCE_MS) / 1000) return end(guilty(), 'queue');
     underWay += 1;
@@ -76,7 +77,7 @@ export function startLoad({ client, readRoutes, tally, perSecond }: LoadOptions)
     underWay -= 1;
     if (answer.failure === null) lastServedBy.set(route.id, answer.store);
     else isWrong = true;
-    // PD lists a new cluster as one region for a moment: what is sent there has failed at no store.
+    // PD briefly lists a new cluster as a single region. Requests that fail for that reason are not any store's fault.
     if (answer.failure === 'stale' && lastServedBy.size === 0) return;
     end(answer.failure === null ? answer.store : guilty(), answer.failure);
   }
@@ -109,7 +110,7 @@ export function startLoad({ client, readRoutes, tally, perSecond }: LoadOptions)
   return () => clearTimeout(timer);
 }
 
-/** `null`: the region has no room for it. */
+/** Returns a load key inside a region, or `null` if the key would fall outside its range. */
 function keyIn({ startKey, endKey }: Route, number: number): Buffer | null {
   const key = Buffer.concat([startKey, Buffer.from(`medic-load-${number}`)]);
   return endKey.length > 0 && key.compare(endKey) >= 0 ? null : key;

@@ -8,8 +8,10 @@ import { createTally } from './tally.js';
 const PD_MS = 1_000;
 
 /**
- * Clients of a TiKV whose applications use its raw API: they write and read small keys called `medic-load-…`, and tell at `GET /` how
- * each store serves them. `main.js --pd URL,URL --listen HOST:PORT [--rate 200]`
+ * Load generator for TiKV's raw API. It writes and reads small keys named `medic-load-…` and reports per-store results
+ * at `GET /`.
+ *
+ *     main.js --pd URL,URL --listen HOST:PORT [--rate 200]
  */
 const { values } = parseArgs({
   options: { pd: { type: 'string' }, listen: { type: 'string' }, rate: { type: 'string', default: '200' } },

@@ -1,20 +1,23 @@
 import { type ClientHttp2Session, connect, constants } from 'node:http2';
 import { type RegionContext, type RegionErrorMessage, tikvService } from '../tikvpb.js';
 
-/** One request to one store. `value`: it writes; absent: it reads. */
+/** A request to one store. It is a write if `value` is set, and otherwise a read. */
 export interface RawAsk {
   readonly context: RegionContext;
   readonly key: Buffer;
   readonly value?: Buffer;
 }
 
-/** `leader`: where the region is led, by the id of the store. `failed`: why, in a word like `refused`. */
+/**
+ * Result of a request. `leader` is the ID of the store that leads the region. `why` is a short failure reason, such as
+ * `refused`.
+ */
 export type RawAnswer =
   | { readonly kind: 'ok' }
   | { readonly kind: 'moved'; readonly leader: string }
   | { readonly kind: 'failed'; readonly why: string };
 
-/** TiKV's own protocol for applications; one connection to each store, made when it is needed. */
+/** A client for TiKV's native application protocol. It opens one connection per store on demand. */
 export interface RawClient {
   ask(address: string, ask: RawAsk, timeoutMs: number): Promise<RawAnswer>;
   close(): void;
@@ -25,7 +28,7 @@ interface RawReply {
   readonly error: string;
 }
 
-/** A connection, and when it last gave an answer. */
+/** A connection and the time of its last response. */
 interface Link {
   readonly session: ClientHttp2Session;
   heardAt: number;
@@ -33,8 +36,8 @@ interface Link {
 }
 
 /**
- * gRPC over Node's own HTTP/2: the library of gRPC takes twice the processor time for each request, and clients that ask all the time
- * share a machine with what they measure.
+ * Creates a gRPC client on Node's built-in HTTP/2. The gRPC library uses twice the CPU per request, and this constant
+ * load shares a machine with the cluster that it measures.
  */
 export function createRawClient(): RawClient {
   const { RawGet, RawPut } = tikvService();
@@ -43,7 +46,7 @@ export function createRawClient(): RawClient {
 
   function linkTo(address: string): Link {
     const known = links.get(address);
-    // Its end is told a moment later.
+    // Check the session's state, because its close event arrives slightly later.
     if (known && !known.session.closed && !known.session.destroyed) return known;
     const session = connect(`http://${address}`);
     const link: Link = { session, heardAt: performance.now(), lostBy: null };
@@ -72,7 +75,8 @@ export function createRawClient(): RawClient {
         const timer = setTimeout(() => {
           end({ kind: 'failed', why: 'timeout' });
           stream.close(constants.NGHTTP2_CANCEL);
-          // Nothing at all came meanwhile: whoever was there is cut off or gone, and a new connection finds out.
+          // The connection was silent for the whole request, so the peer may be unreachable or dead. Reconnect to find
+          // out.
           if (link.heardAt < startedAt) link.session.destroy();
         }, timeoutMs);
         stream.on('data', (part: Buffer) => parts.push(part));
@@ -99,7 +103,7 @@ const HEADERS = {
   [constants.HTTP2_HEADER_TE]: 'trailers',
 };
 
-/** Before each message: a byte for its compression, and four with its length. */
+/** Length of the gRPC message prefix, which has one compression byte and four length bytes. */
 const PREFIX = 5;
 
 function framed(message: Buffer): Buffer {

@@ -1,20 +1,20 @@
 import { type PdEndpoints, pdReader } from '../store/pd-http.js';
 import type { RegionContext } from '../tikvpb.js';
 
-/** A region, and who has a copy of it. Only `leader` changes under way, as stores answer. */
+/** A region and its replicas. Only `leader` is updated as stores respond. */
 export interface Route {
   readonly id: string;
   readonly epoch: RegionContext['region_epoch'];
-  /** Inclusive; empty: from the first key on. */
+  /** Inclusive start key. Empty means the start of the key space. */
   readonly startKey: Buffer;
-  /** Exclusive; empty: to the last key. */
+  /** Exclusive end key. Empty means the end of the key space. */
   readonly endKey: Buffer;
   readonly peers: readonly (RegionContext['peer'] & { readonly address: string })[];
-  /** Address of the store that leads it, as far as known. */
+  /** Address of the leader's store, or `null` if unknown. */
   leader: string | null;
 }
 
-/** More regions are not asked: those in front stand for all. */
+/** Maximum number of regions to send load to. The first regions serve as a sample of the rest. */
 const MOST_REGIONS = 64;
 
 interface Listed {
@@ -29,7 +29,7 @@ interface Listed {
   }[];
 }
 
-/** Reads from PD who has which region; `null`: no member tells. */
+/** Creates a function that reads region routes from PD. It returns `null` if no member provides them. */
 export function routesFrom(pd: PdEndpoints, timeoutMs: number): () => Promise<readonly Route[] | null> {
   const get = pdReader(pd, timeoutMs);
   return async () => {

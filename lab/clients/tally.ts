@@ -1,15 +1,15 @@
-/** What became of one request. */
+/** The result of one request. */
 export interface Ended {
-  /** Address of the store that it counts for. */
+  /** Address of the store that the result is attributed to. */
   readonly store: string;
   readonly region: string;
-  /** From the moment at which it was due, so that whoever waits in a queue is counted, too. */
+  /** Latency measured from the request's scheduled time, so that it includes queueing. */
   readonly ms: number;
-  /** `null`: it was served. */
+  /** Failure reason, or `null` on success. */
   readonly failure: string | null;
 }
 
-/** How a store served the requests of one window; times are those of the served ones, `null` when there was none. */
+/** One store's results in one window. Latencies cover successful requests only, and are `null` if there were none. */
 export interface Served {
   readonly served: number;
   readonly failed: number;
@@ -17,27 +17,32 @@ export interface Served {
   readonly p99Ms: number | null;
 }
 
-/** What the clients' program tells whoever asks. */
+/** The report that the load generator serves. */
 export interface ClientsReport {
-  /** Epoch ms. */
+  /** Report time in epoch milliseconds. */
   readonly at: number;
   readonly windowMs: number;
-  /** By how the last request of each region ended. */
+  /** Region counts by the outcome of each region's last request. */
   readonly regions: { readonly served: number; readonly failed: number };
-  /** Requests of the window that failed, by the reason. */
+  /** Failed requests in the window, by reason. */
   readonly errors: Readonly<Record<string, number>>;
-  /** By the address of the store: the last window, and the median window of the last ten minutes. */
+  /**
+   * Results keyed by store address. `now` is the latest window, and `usual` is the median over the last ten minutes.
+   */
   readonly stores: Readonly<Record<string, { readonly now: Served; readonly usual: Served | null }>>;
 }
 
-/** Requests counted in windows; what it remembers is bounded by the rate. */
+/** Counts requests in time windows. Memory use is bounded by the request rate. */
 export interface Tally {
   add(ended: Ended): void;
   report(): ClientsReport;
 }
 
 const WINDOW_MS = 5_000;
-/** Ten minutes: a fault has to last half of it before it passes for usual. */
+/**
+ * Number of windows retained, which covers ten minutes. A fault must last half that long before it becomes the
+ * baseline.
+ */
 const REMEMBERED = 120;
 
 export function createTally(clock: () => number): Tally {
@@ -64,7 +69,7 @@ export function createTally(clock: () => number): Tally {
       closeWindow(at);
       const now = byStore(recent);
       const failures = recent.flatMap(({ failure }) => failure ?? []);
-      // Later ones win: what counts is how the last request of a region ended.
+      // Later entries overwrite earlier ones, which leaves each region's last outcome.
       const regions = new Map(recent.map(({ region, failure }) => [region, failure]));
       const failed = [...regions.values()].filter((failure) => failure !== null).length;
       return {
@@ -101,7 +106,7 @@ function servedOf(all: readonly Ended[]): Served {
   return { served: times.length, failed: all.length - times.length, p50Ms: at(times, 0.5), p99Ms: at(times, 0.99) };
 }
 
-/** Each figure for itself: the usual window need not have been one. */
+/** Returns the median of each field separately, so the result may not match any actual window. */
 function usualOf(windows: readonly Served[]): Served | null {
   if (windows.length === 0) return null;
   const middle = (pick: (one: Served) => number | null) =>

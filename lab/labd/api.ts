@@ -6,10 +6,10 @@ import { readNodeLog } from './node-log.js';
 import type { LabIdentity } from './report.js';
 import type { Supervisor } from './supervisor.js';
 
-/** How long a stop waits between SIGTERM and SIGKILL when the request does not say; `docker stop` waits as long. */
+/** Default time between SIGTERM and SIGKILL when stopping a node. Matches `docker stop`. */
 export const STOP_GRACE_MS = 10_000;
 
-/** What labd's API serves. */
+/** Dependencies of labd's API. */
 export interface ApiDeps {
   readonly identity: LabIdentity;
   readonly token: string;
@@ -22,17 +22,17 @@ interface Answer {
 }
 
 /**
- * labd's HTTP API, JSON throughout, each request with `Authorization: Bearer <token of lab.json>`:
+ * Creates labd's JSON HTTP API. Every request needs `Authorization: Bearer <token from lab.json>`.
  *
- *     GET  /v1/lab                                      LabIdentity
- *     GET  /v1/nodes                                    NodeReport[]
- *     GET  /v1/nodes/<name>                             NodeReport
- *     GET  /v1/nodes/<name>/logs?tail=N&since=ISO       string[]
- *     POST /v1/nodes/<name>/start                       StartAnswer
- *     POST /v1/nodes/<name>/stop?graceMs=N              StopAnswer
- *     POST /v1/nodes/<name>/unpause                     UnpauseAnswer
+ * - `GET /v1/lab` returns `LabIdentity`
+ * - `GET /v1/nodes` returns `NodeReport[]`
+ * - `GET /v1/nodes/<name>` returns `NodeReport`
+ * - `GET /v1/nodes/<name>/logs?tail=N&since=ISO` returns `string[]`
+ * - `POST /v1/nodes/<name>/start` returns `StartAnswer`
+ * - `POST /v1/nodes/<name>/stop?graceMs=N` returns `StopAnswer`
+ * - `POST /v1/nodes/<name>/unpause` returns `UnpauseAnswer`
  *
- * Refusals are `{code, message}` with 400, 401 or 404.
+ * Rejected requests get `{code, message}` with status 400, 401 or 404.
  */
 export function createApi(deps: ApiDeps): RequestListener {
   return (request, response) => {

@@ -3,21 +3,24 @@ import { ERRORS, type ErrorCode, MedicError } from '../../src/domain/errors.js';
 import { labPaths, readLabFile } from './files.js';
 import { LOOPBACK } from './topology.js';
 
-/** One request to the labd of a folder. */
+/** A request to the labd of a lab directory. */
 export interface LabdRequest {
   readonly dir: string;
   readonly method: 'GET' | 'POST';
   readonly path: string;
-  /** Without an answer by then labd counts as unreachable; 5 s by default. */
+  /**
+   * Time after which labd counts as unreachable.
+   *
+   * @default 5000
+   */
   readonly timeoutMs?: number;
 }
 
 /**
- * Asks labd. Address and token are read afresh each time, so a labd that was restarted is found again.
+ * Sends a request to labd. Rereads the address and token each time, so it keeps working after labd restarts. Uses only
+ * `node:http`, because labctl depends on it and must start quickly.
  *
- * Built on `node:http` alone: labctl uses it, and must start fast.
- *
- * @throws MedicError `MEDIC_LAB_NOT_RUNNING` without an answer, or the code that labd answered with
+ * @throws MedicError `MEDIC_LAB_NOT_RUNNING` if labd is not responding, or the error code that labd returns.
  */
 export async function askLabd({ dir, method, path, timeoutMs = 5_000 }: LabdRequest): Promise<unknown> {
   const lab = readLabFile(dir);

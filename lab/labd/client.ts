@@ -4,35 +4,37 @@ import { connectNodes, type LabNodes, needLab } from './nodes-client.js';
 import type { ProcessIdentity } from './process-look.js';
 import { type LabShape, type LabTopology, planNodes, topologyOf } from './topology.js';
 
-/** Code's way to a TiKV lab. */
+/** Client for a TiKV lab. */
 export interface Lab extends LabNodes {
-  /** A service manager starts a node whose process has died. */
+  /** True if a service manager restarts nodes that die. */
   readonly restartsNodes: boolean;
-  /** From now on nothing but a person or Medic starts this node when its process has died. */
+  /** Disables automatic restarts for a node, so that only an operator or Medic can start it after it dies. */
   leaveDown(node: string): Promise<void>;
-  /** Absent: nodes have no hosts of their own. */
+  /** Omitted if the nodes have no hosts of their own. */
   readonly hosts?: LabHosts;
-  /** Needs no labd. */
+  /** Returns the lab's topology. Works without a running labd. */
   topology(): LabTopology;
-  /** Waits, by PD's word, until the whole cluster is healthy. */
+  /** Waits until PD reports that the whole cluster is healthy. */
   waitHealthy: HealthWait;
 }
 
 /**
- * The hosts of nodes, reached as their root; `null`: the machine that all of them run on. Both throw `MEDIC_LAB_FAILED` when that
- * host is off.
+ * Root access to the nodes' hosts. A `node` of `null` selects the underlying machine. Both methods throw
+ * `MEDIC_LAB_FAILED` if the host is off.
  */
 export interface LabHosts {
-  /** Runs a shell script and returns what it printed; throws with its last words when it fails. */
+  /** Runs a shell script and returns its output. Throws with the last lines of output if it fails. */
   run(node: string | null, script: string): Promise<string>;
-  /** Runs it after so many seconds, whatever becomes of the caller, unless this process or the lab is ended before. */
+  /**
+   * Runs a script after a delay, even if the caller exits. Killing the returned process or stopping the lab cancels it.
+   */
   runLater(node: string | null, script: string, seconds: number): ProcessIdentity;
 }
 
 /**
- * Connects to the lab in a folder; its labd need not run yet.
+ * Connects to the lab in a directory. Its labd does not need to be running yet.
  *
- * @throws MedicError `MEDIC_LAB_NOT_RUNNING` when no lab was ever made there
+ * @throws MedicError `MEDIC_LAB_NOT_RUNNING` if no lab was ever created there.
  */
 export function connectLab(folder: string): Lab {
   const dir = resolve(folder);

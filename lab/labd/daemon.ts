@@ -6,24 +6,27 @@ import { compiledFile } from '../../src/util/package-root.js';
 import { labPaths, readLabFile } from './files.js';
 import type { LabNodes } from './nodes-client.js';
 
-/** A labd to start as a process of its own. */
+/** Options for starting labd as a separate process. */
 export interface Daemon<L> {
-  /** Absolute. */
+  /** Absolute path of the lab directory. */
   readonly dir: string;
-  /** Below the root, as source; the compiled one is used, also from tests. */
+  /** Source path relative to the project root. The compiled file is run, even in tests. */
   readonly script: `${string}.ts`;
   readonly args: readonly string[];
-  /** `pipe`: it ends with this process. `none`: it stays until somebody ends it. */
+  /** `pipe` ties the daemon to this process. `none` leaves it running until it is explicitly stopped. */
   readonly leash: 'pipe' | 'none';
   readonly connect: (dir: string) => L;
 }
 
-/** A labd on its way. */
+/** A launched labd, which may still be starting. */
 export interface LaunchedDaemon<L> {
   readonly process: ChildProcess;
-  /** labd answers and its nodes are started, not yet healthy. Rejects with MedicError: labd's own words, or `MEDIC_LAB_FAILED`. */
+  /**
+   * Resolves when labd responds and its nodes have started, though they may not be healthy yet. Rejects with labd's own
+   * MedicError, or with `MEDIC_LAB_FAILED`.
+   */
   readonly ready: Promise<L>;
-  /** Ends labd with all its nodes, within about 2 s. Also for one that is not ready yet. */
+  /** Stops labd and all its nodes within about 2 s, even if it is not ready yet. */
   stop(): Promise<void>;
 }
 
@@ -35,7 +38,7 @@ export function launchDaemon<L extends Pick<LabNodes, 'identity'>>(daemon: Daemo
   const child = spawnLabd(daemon);
   const exited = new Promise<void>((resolve) => child.once('exit', () => resolve()));
   const ready = becomeReady(daemon, child);
-  // Whoever only stops a lab need not hear that it failed to come up.
+  // Avoid an unhandled rejection if the caller only stops the lab and never awaits `ready`.
   ready.catch(() => undefined);
   return {
     process: child,
@@ -55,7 +58,7 @@ function spawnLabd({ dir, script, args, leash }: Daemon<unknown>): ChildProcess 
   const stderr = openStderr(dir);
   const child = spawn(process.execPath, [builtScript(script), ...args, ...(leash === 'none' ? ['--detach'] : [])], {
     stdio: [leash === 'pipe' ? 'pipe' : 'ignore', 'ignore', stderr],
-    // Linux shares processors out by session: in that of its starter, several labs would have one share between them.
+    // Linux allocates CPU by session. Labs left in the parent's session would all split one share.
     detached: true,
     env: { PATH, HOME, TMPDIR, TZ: 'UTC' },
   });
@@ -71,7 +74,7 @@ function builtScript(source: `${string}.ts`): string {
   throw new MedicError('MEDIC_LAB_FAILED', `${script} does not exist`, 'Build first: `npm run build`.');
 }
 
-/** A file, not a pipe: labd may outlive this process, and what it says last must not be lost. */
+/** Opens labd's stderr file. A pipe could lose the final output, because labd may outlive this process. */
 function openStderr(dir: string): number {
   const file = labPaths(dir).stderr;
   try {

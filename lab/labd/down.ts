@@ -6,8 +6,8 @@ const END_MS = 5_000;
 const POLL_MS = 25;
 
 /**
- * Ends the lab of a folder, whoever started it: SIGTERM to exactly the labd that `lab.json` names, SIGKILL after 5 s.
- * Its data stays.
+ * Stops the lab in a directory, whichever process started it, and keeps its data. Sends SIGTERM to the exact labd named
+ * in `lab.json`, then SIGKILL after 5 s.
  */
 export async function endLab(dir: string): Promise<'ended' | 'not-running'> {
   const labd = readLabFile(resolve(dir))?.labd;

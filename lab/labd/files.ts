@@ -6,28 +6,31 @@ import type { NodeRecord } from './node-record.js';
 import type { ProcessIdentity } from './process-look.js';
 import type { LabShape } from './topology.js';
 
-/** `<lab>/lab.json`: what makes a folder a lab that Medic made, and how to reach its labd. Mode 0600: it holds the token. */
+/**
+ * Contents of `<lab>/lab.json`, which marks a directory as a Medic lab and says how to reach its labd. The file has
+ * mode 0600 because it contains the token.
+ */
 export interface LabFile<Shape extends object = LabShape> {
-  /** The marker; chaos touches nothing without it. */
+  /** Marker that chaos code requires before it touches a lab. */
   readonly kind: 'medic-lab';
   readonly version: 1;
-  /** Whose nodes they are: `tikv`. */
+  /** Service type of the nodes, such as `tikv`. */
   readonly subject: string;
   readonly labId: string;
   readonly createdAt: string;
   readonly profile: ProfileName;
   readonly shape: Shape;
-  /** First of the lab's ports; labd itself listens on it. */
+  /** The lab's first port, on which labd listens. */
   readonly basePort: number;
-  /** Random, new at each start of labd; every request carries it. */
+  /** Random token required on every request. Regenerated each time labd starts. */
   readonly token: string;
   readonly labd: ProcessIdentity;
 }
 
-/** `<lab>/state.json`: the records of the nodes by name; survives labd. */
+/** Contents of `<lab>/state.json`, which persists node records by name across labd restarts. */
 export type StateFile = Readonly<Record<string, NodeRecord>>;
 
-/** Files of a lab, by the folder's path. */
+/** Returns the paths of a lab's files. */
 export const labPaths = (dir: string) => ({
   lab: join(dir, 'lab.json'),
   state: join(dir, 'state.json'),
@@ -37,7 +40,7 @@ export const labPaths = (dir: string) => ({
   options: (node: string) => join(dir, 'conf', `${node}.json`),
 });
 
-/** The lab of a folder, whatever runs in it; undefined when there is none. */
+/** Reads a directory's `lab.json` for any service type. Returns `undefined` if there is no lab. */
 export function readLabFile(dir: string): LabFile | undefined {
   const lab = readJson(labPaths(dir).lab) as Partial<LabFile> | undefined;
   return lab?.kind === 'medic-lab' && lab.version === 1 ? (lab as LabFile) : undefined;
@@ -48,21 +51,21 @@ export function writeLabFile(dir: string, lab: LabFile<object>): void {
   writeWhole({ file: labPaths(dir).lab, text: toText(lab), mode: 0o600 });
 }
 
-/** What earlier labds of this folder knew of the nodes. */
+/** Reads the node records saved by earlier labd runs in this directory. */
 export function readStateFile(dir: string): StateFile {
   return (readJson(labPaths(dir).state) ?? {}) as StateFile;
 }
 
 /**
- * `<lab>/conf/<node>.json`: a node's own configuration, as further options of its start line; none without the file. Read
- * at each start, as a process reads its configuration.
+ * Reads a node's extra command-line options from `<lab>/conf/<node>.json`. Returns an empty list if there is no file.
+ * The options are read at each start, like a configuration file.
  */
 export function readNodeOptions(dir: string, node: string): readonly string[] {
   const options = readJson(labPaths(dir).options(node));
   return Array.isArray(options) ? options.map(String) : [];
 }
 
-/** Replaces a node's own configuration; it holds from its next start on. */
+/** Replaces a node's extra options. They take effect at its next start. */
 export function writeNodeOptions(dir: string, node: string, options: readonly string[]): void {
   writeWhole({ file: labPaths(dir).options(node), text: toText(options), mode: 0o600 });
 }
@@ -72,7 +75,10 @@ export function writeStateFile(dir: string, state: StateFile): void {
   writeWhole({ file: labPaths(dir).state, text: toText(state), mode: 0o600 });
 }
 
-/** Puts the whole text in place at once: a reader, or a crash, sees the old file or the new one. Makes the folder. */
+/**
+ * Writes a file atomically, creating its directory if needed. A concurrent reader or a crash sees either the old file
+ * or the new one.
+ */
 export function writeWhole({ file, text, mode }: { file: string; text: string; mode: number }): void {
   const draft = `${file}.${process.pid}.tmp`;
   mkdirSync(dirname(file), { recursive: true });
@@ -82,9 +88,9 @@ export function writeWhole({ file, text, mode }: { file: string; text: string; m
 }
 
 /**
- * The JSON of a file, undefined when there is no such file.
+ * Parses a JSON file. Returns `undefined` if the file does not exist.
  *
- * @throws MedicError `MEDIC_LAB_FAILED` for a file that holds no JSON
+ * @throws MedicError `MEDIC_LAB_FAILED` if the file is not valid JSON.
  */
 export function readJson(file: string): unknown {
   const text = readIfThere(file);

@@ -1,4 +1,7 @@
-/** Listening begins before the first node starts, so that an early signal still ends every node. */
+/**
+ * Resolves on a termination signal or, if tied to the parent, when stdin closes. Call it before starting any node, so
+ * that an early signal still stops them all.
+ */
 export function firstReasonToEnd(leash: 'pipe' | 'none'): Promise<void> {
   return new Promise((resolve) => {
     for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) process.on(signal, () => resolve());

@@ -1,22 +1,24 @@
 import { spawn } from 'node:child_process';
 import type { ProcessIdentity } from './process-look.js';
 
-/** Outlives labd by two seconds and ends what labd could not. */
+/** A watchdog that outlives labd by two seconds and kills any nodes left behind. */
 export interface Guardian {
   watch(process: ProcessIdentity): void;
-  /** Its work is done: labd has ended its nodes itself. */
+  /** Stops the watchdog after labd has stopped its own nodes. */
   end(): void;
 }
 
 /**
- * Starts the guardian, a bare shell (1 MB) on a pipe. Nodes end by themselves when labd is killed, because their pipes
- * close; a frozen one cannot notice. When the guardian's own pipe closes, it waits a little and then kills each watched
- * process that still runs, told apart from a later owner of its pid by its start time.
+ * Starts the watchdog, a plain shell (1 MB) that reads from a pipe.
+ *
+ * If labd is killed, nodes exit when their pipes close, but a frozen node cannot. When the watchdog's own pipe closes,
+ * it waits briefly and kills each watched process that is still running. It compares start times to guard against PID
+ * reuse.
  */
 export function startGuardian(): Guardian {
   const shell = spawn('/bin/sh', ['-c', SCRIPT], { stdio: ['pipe', 'ignore', 'ignore'] });
   shell.stdin.on('error', () => undefined);
-  // Without a shell the lab works, only frozen nodes outlive a killed labd.
+  // The lab still works without a shell, but frozen nodes would outlive a killed labd.
   shell.on('error', () => undefined);
   return {
     watch: ({ pid, start }) => shell.stdin.write(`${pid} ${start}\n`),
@@ -24,7 +26,7 @@ export function startGuardian(): Guardian {
   };
 }
 
-/** After `pid (name) ` the 20th word of /proc/<pid>/stat is the start time; the name may hold blanks. */
+/** In /proc/<pid>/stat, the start time is the 20th field after `pid (name) `. The name may contain spaces. */
 const SCRIPT = `
 trap '' INT TERM HUP
 watched=''

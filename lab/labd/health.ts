@@ -1,34 +1,39 @@
 import type { LabTopology } from './topology.js';
 
-/** What counts as healthy, and for how long to wait. */
+/** Health criteria and timeout. */
 export interface HealthWish {
   readonly deadlineMs: number;
   /**
-   * `spread` (default): every store leads some region and none leads half of them, as the seed layout has it.
-   * `anywhere`: after a store was lost, since nothing moves leaders back.
+   * `spread` requires every store to lead some regions and none to lead half of them, as in the initial layout. Use
+   * `anywhere` after a store was lost, because nothing moves leaders back.
+   *
+   * @default 'spread'
    */
   readonly leaders?: 'spread' | 'anywhere';
 }
 
-/** Healthy, or what was missing at the deadline, in words. */
+/** Result of a health wait, with descriptions of any conditions still unmet at the deadline. */
 export type HealthAnswer =
   | { readonly healthy: true; readonly tookMs: number }
   | { readonly healthy: false; readonly tookMs: number; readonly missing: readonly string[] };
 
-/** Asks PD until all is well or the deadline passes. */
+/** Polls PD until the cluster is healthy or the deadline passes. */
 export type HealthWait = (wish: HealthWish) => Promise<HealthAnswer>;
 
-/** Where PD is and how much there must be. Read at each look, as ports may move when labd restarts. */
+/**
+ * Supplies the topology and the expected region count. Both are read on each poll, because ports can change when labd
+ * restarts.
+ */
 export interface HealthSource {
   readonly topology: () => LabTopology;
-  /** `null`: as many as there are. */
+  /** Returns the expected region count, or `null` to accept any. */
   readonly regions: () => number | null;
 }
 
 const LOOK_EVERY_MS = 200;
 const REQUEST_MS = 1_000;
 
-/** A wait on the cluster behind `source`. */
+/** Creates a function that waits for the given cluster to become healthy. */
 export function createHealthWait({ topology, regions }: HealthSource): HealthWait {
   return async ({ deadlineMs, leaders = 'spread' }) => {
     const begun = performance.now();
@@ -70,7 +75,7 @@ async function whatIsMissing({ topology, regions, leaders }: Expected): Promise<
   ];
 }
 
-/** Only the fields that are looked at; all numbers in them are small, so plain JSON does. */
+/** Only the fields in use. Their numbers are all small, so plain JSON parsing is safe. */
 interface Member {
   readonly name: string;
   readonly health: boolean;
@@ -135,7 +140,7 @@ function leaderOf({ leader }: Region): number {
   return leader?.store_id ?? 0;
 }
 
-/** The JSON of a 200, or in words why there is none. */
+/** Returns the JSON body of a successful response, or a description of the failure. */
 async function read(url: string): Promise<unknown> {
   try {
     const response = await fetch(url, { signal: AbortSignal.timeout(REQUEST_MS) });

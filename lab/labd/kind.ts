@@ -1,20 +1,23 @@
 import type { ProfileName } from '../../src/domain/profile.js';
 import type { NodePlan } from './topology.js';
 
-/** A service whose nodes labd runs. `Shape`: sizes of a lab, fixed when it is made; `Role`: what its nodes can be. */
+/**
+ * A service whose nodes labd runs. `Shape` describes the lab's size, which is fixed at creation. `Role` lists the node
+ * roles.
+ */
 export interface LabKind<Shape extends object, Role extends string> {
-  /** As `lab.json` names it. */
+  /** Service name stored in `lab.json`. */
   readonly subject: string;
   readonly usualShape: Shape;
-  /** The same shape and base port give the same plan. */
+  /** Plans the nodes. The same shape and base port produce the same plan. */
   plan(options: { readonly dir: string; readonly basePort: number; readonly shape: Shape }): readonly NodePlan<Role>[];
-  /** Program and arguments that start a node. Asked at each start. */
+  /** Returns the program and arguments that start a node. Called at each start. */
   command(node: NodePlan<Role>, lab: PlannedLab<Shape, Role>): readonly string[];
-  /** Writes what nodes read, before the first is started. Absent: they read nothing. */
+  /** Writes any files that the nodes need, before the first node starts. */
   prepare?(lab: PlannedLab<Shape, Role>): void;
 }
 
-/** A lab whose ports are known. */
+/** A lab whose ports have been assigned. */
 export interface PlannedLab<Shape extends object, Role extends string> {
   readonly dir: string;
   readonly profile: ProfileName;

@@ -5,8 +5,8 @@ import { nodesTable } from './nodes-table.js';
 import type { NodeReport, StartAnswer, StopAnswer, UnpauseAnswer } from './report.js';
 
 /*
- * What the operator finds on the host, with docker's verbs. It starts in about the time that Node needs, because it
- * imports nothing but labd's HTTP.
+ * labctl is the operator's tool on the lab host, with Docker-style commands. It imports only labd's HTTP client, so it
+ * starts about as fast as Node itself.
  */
 
 const USAGE = `labctl: the nodes of a lab, one process each
@@ -21,7 +21,7 @@ const USAGE = `labctl: the nodes of a lab, one process each
 Exit codes: 0 done, 1 refused or no such node, 2 usage, 4 labd does not answer.
 `;
 
-/** Beyond the grace of a stop, and for a start that waits for a stop under way. */
+/** Request timeout, added to the grace period for a stop. It also covers a start that waits for a stop in progress. */
 const PATIENCE_MS = 30_000;
 
 const OPTIONS = {

@@ -14,34 +14,36 @@ import { lookAtProcess, type ProcessIdentity } from './process-look.js';
 import { createSupervisor, endLeftovers } from './supervisor.js';
 import { writeTool } from './tool.js';
 
-/** A labd at work. */
+/** A running labd. */
 export interface Labd {
   readonly lab: LabFile<object>;
-  /** Ends every node, then itself; at most about 1.5 s. */
+  /** Stops every node and then labd itself, within about 1.5 s. */
   end(): Promise<void>;
 }
 
-/** Where and how big. */
+/** Location and size of a lab. */
 export interface LabdPlace<Shape extends object> {
   readonly dir: string;
   readonly profile: ProfileName;
-  /** Sizes asked for; what is left out is as the lab was made, or as usual. */
+  /** Requested sizes. Omitted values come from the existing lab or the defaults. */
   readonly wished: Partial<Shape>;
-  /** First of the lab's ports; undefined takes the next free block. */
+  /** The lab's first port. If `undefined`, the next free block is used. */
   readonly basePort: number | undefined;
 }
 
-/** From SIGTERM to SIGKILL when labd ends: it promises to be gone with all its nodes within 2 s. */
+/** Time between SIGTERM and SIGKILL at shutdown. labd guarantees that it and all its nodes exit within 2 s. */
 const END_GRACE_MS = 1_200;
 
-/** How long a killed leftover of an earlier labd may take to vanish. */
+/** Maximum wait for a killed node from an earlier labd to exit. */
 const LEFTOVER_MS = 5_000;
 
 /**
- * Brings up a lab in a folder: takes the folder's lock and a block of ports, ends what an earlier labd left, starts the
- * nodes, serves the API, and only then writes `lab.json`. Data found in the folder is used; a reset is an empty folder.
+ * Starts a lab in a directory. Locks the directory, kills leftovers from an earlier labd, claims a port block, starts
+ * the nodes, serves the API and finally writes `lab.json`. Existing data is reused, so empty the directory to reset the
+ * lab.
  *
- * @throws MedicError `MEDIC_LAB_RUNNING`, `MEDIC_HOME_UNWRITABLE`, `MEDIC_PORT_TAKEN`, `MEDIC_USAGE` (another shape)
+ * @throws MedicError `MEDIC_LAB_RUNNING`, `MEDIC_HOME_UNWRITABLE`, `MEDIC_PORT_TAKEN`, or `MEDIC_USAGE` if the shape
+ *   differs from the existing lab's.
  */
 export async function startLabd<Shape extends object, Role extends string>(
   kind: LabKind<Shape, Role>,
@@ -105,7 +107,7 @@ function withReason<T>(dir: string, write: () => T): T {
   }
 }
 
-/** Fixed at the first start, because the data of the nodes depends on it. */
+/** Resolves the lab's shape. It cannot change after the first start, because the nodes' data depends on it. */
 function agreeShape<Shape extends object>(
   { usualShape }: Pick<LabKind<Shape, string>, 'usualShape'>,
   { made, wished }: { readonly made: Shape | undefined; readonly wished: Partial<Shape> },
@@ -139,7 +141,7 @@ function describeLab({
   };
 }
 
-/** The operator's tool. */
+/** Installs the operator's `labctl` tool in the lab. */
 function writeLabctl(dir: string): void {
   const script = fileURLToPath(new URL('./labctl.js', import.meta.url));
   writeTool({ dir, name: 'labctl', command: [process.execPath, script, '--lab', dir] });

@@ -4,7 +4,7 @@ import { connectLab, type Lab } from './client.js';
 import { type LaunchedDaemon, launchDaemon } from './daemon.js';
 import type { NodeScripts } from './start-line.js';
 
-/** What to launch. Only `dir` is needed; the rest is labd's own defaults (`fast`, 3 PDs, 4 stores, 24 regions). */
+/** Lab launch options. Only `dir` is required. The rest use labd's defaults (`fast`, 3 PDs, 4 stores, 24 regions). */
 export interface LaunchOptions {
   readonly dir: string;
   readonly profile?: ProfileName;
@@ -13,9 +13,13 @@ export interface LaunchOptions {
   readonly regions?: number;
   readonly regionMib?: number;
   readonly basePort?: number;
-  /** `pipe` (default): the lab ends with this process. `none`: it stays until somebody ends it. */
+  /**
+   * `pipe` ties the lab to this process. `none` leaves it running until it is explicitly stopped.
+   *
+   * @default 'pipe'
+   */
   readonly leash?: 'pipe' | 'none';
-  /** Other programs for the nodes, in tests of labd itself. */
+  /** Replacement node scripts for testing labd itself. */
   readonly scripts?: Partial<NodeScripts>;
 }
 

@@ -2,12 +2,12 @@ import { linkSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { dirname } from 'node:path';
 import { isAlive, type ProcessIdentity } from './process-look.js';
 
-/** The process that holds a lock, when another one does. */
+/** Result of a lock attempt, with the current holder if it failed. */
 export type LockAnswer = { readonly taken: true } | { readonly taken: false; readonly holder: ProcessIdentity };
 
 /**
- * Takes a lock that ends with its holder: the file names a process, and a file of a dead one counts for nothing.
- * Made by hard link, so that it appears with its content or not at all.
+ * Takes a lock that expires when its holder dies. The lock file names a process and is ignored if that process is dead.
+ * It is created by hard link, so it appears atomically with its content.
  */
 export function takeLock({ file, self }: { file: string; self: ProcessIdentity }): LockAnswer {
   const draft = `${file}.${self.pid}`;

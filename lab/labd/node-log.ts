@@ -1,20 +1,20 @@
 import { closeSync, fstatSync, mkdirSync, openSync, readFileSync, renameSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
 
-/** Of each node at most twice this is kept: the present file and the one before it. */
+/** Maximum log file size. Each node keeps the current file and the previous one. */
 const MAX_BYTES = 4 * 1024 * 1024;
 
 const NEWLINE = 10;
 
 /** Captured output of one node. */
 export interface NodeLog {
-  /** What the node wrote, as it is. */
+  /** Appends the node's output unchanged. */
   write(chunk: Buffer): void;
-  /** A line of labd's own about the process, in the look of the node's lines, as a service manager would leave it. */
+  /** Appends a labd message about the process in the node's log format, as a service manager would. */
   note(text: string): void;
 }
 
-/** Where it goes and how much is kept. `maxBytes` is the size at which the file is put aside, 4 MiB by default. */
+/** Log location and retention. `maxBytes` is the size at which the file is rotated, 4 MiB by default. */
 export interface NodeLogOptions {
   readonly file: string;
   readonly now: () => Date;
@@ -43,14 +43,17 @@ export function openNodeLog({ file, now, maxBytes = MAX_BYTES }: NodeLogOptions)
   };
 }
 
-/** Which lines to read: the last `tail`, of those not older than `since`. Both left out: everything kept. */
+/** Selects the last `tail` lines that are not older than `since`. If both are omitted, selects all retained lines. */
 export interface LogQuery {
   readonly file: string;
   readonly tail?: number;
   readonly since?: Date;
 }
 
-/** Lines of a node's log, oldest first. A line without a time (of a stack trace, say) has that of the line before. */
+/**
+ * Returns a node's log lines, oldest first. A line without a timestamp, as in a stack trace, inherits that of the
+ * previous line.
+ */
 export function readNodeLog({ file, tail, since }: LogQuery): string[] {
   const lines = `${readIfThere(olderFile(file))}${readIfThere(file)}`.split('\n').slice(0, -1);
   const recent = since === undefined ? lines : lines.slice(firstSince(lines, since));
@@ -62,7 +65,7 @@ function firstSince(lines: readonly string[], since: Date): number {
   return index === -1 ? lines.length : index;
 }
 
-/** PD and TiKV log in this form: `[2026/11/30 14:00:00.123 +00:00]`. */
+/** Timestamp format of PD and TiKV logs, such as `[2026/11/30 14:00:00.123 +00:00]`. */
 const STAMP = /^\[(\d{4})\/(\d\d)\/(\d\d) (\d\d:\d\d:\d\d\.\d{3}) ([+-]\d\d:\d\d)\]/;
 
 function stampOf(line: string): number | undefined {

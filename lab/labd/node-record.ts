@@ -2,7 +2,7 @@ import type { ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
 import { lookAtProcess, type ProcessIdentity } from './process-look.js';
 
-/** The part of a node's report that is remembered across labds. */
+/** The part of a node's report that persists across labd restarts. */
 export interface NodeRecord {
   readonly starts: number;
   readonly pid: number | null;
@@ -12,11 +12,14 @@ export interface NodeRecord {
   readonly exitCode: number | null;
   readonly signal: string | null;
   readonly stoppedByRequest: boolean;
-  /** Neither died nor stopped by request: labd took it along when it ended, so the next labd starts it again. */
+  /** True if the node stopped only because labd shut down. The next labd starts it again. */
   readonly endedWithLabd: boolean;
 }
 
-/** Whether a new labd starts this node: it is new, or it ran until the labd before ended. */
+/**
+ * Checks whether a new labd should start a node, which it does if the node is new or ran until the previous labd
+ * exited.
+ */
 export function startsWithLabd(record: NodeRecord | undefined): boolean {
   if (record === undefined) return true;
   const ranToTheEnd = record.finishedAt === null || record.endedWithLabd;
@@ -24,13 +27,14 @@ export function startsWithLabd(record: NodeRecord | undefined): boolean {
 }
 
 /**
- * The process of a record. Undefined for a node at rest, and off Linux, where a pid alone names nothing for good.
+ * Returns a record's process identity. Returns `undefined` for a stopped node and on non-Linux systems, where a PID
+ * alone is ambiguous.
  */
 export function identityOf({ pid, processStart }: NodeRecord): ProcessIdentity | undefined {
   return pid === null || processStart === null ? undefined : { pid, start: processStart };
 }
 
-/** Of a node that is new. */
+/** Returns the record of a node that has never been started. */
 export function neverStarted(at: Date): NodeRecord {
   return {
     starts: 0,
@@ -45,7 +49,7 @@ export function neverStarted(at: Date): NodeRecord {
   };
 }
 
-/** What a start changes. */
+/** Returns the record fields that change when a node starts. */
 export function startedRecord({ pid }: ChildProcess, at: Date): Partial<NodeRecord> {
   return {
     pid: pid ?? null,
@@ -59,12 +63,12 @@ export function startedRecord({ pid }: ChildProcess, at: Date): Partial<NodeReco
   };
 }
 
-/** What the end of its process changes. */
+/** Returns the record fields that change when a node's process exits. */
 export function endedRecord({ code, signal, at }: NodeEnd): Partial<NodeRecord> {
   return { pid: null, processStart: null, finishedAt: at.toISOString(), exitCode: exitCodeOf(code, signal), signal };
 }
 
-/** How and when a process ended. */
+/** Exit status and exit time of a process. */
 export interface NodeEnd {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;

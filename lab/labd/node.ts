@@ -6,25 +6,25 @@ import { isAlive, lookAtProcess, type ProcessIdentity } from './process-look.js'
 import type { NodeReport, NodeState, StartAnswer, StopAnswer, UnpauseAnswer } from './report.js';
 import type { NodePlan } from './topology.js';
 
-/** One node and, while it runs, its process. Nothing here ever starts a node by itself. */
+/** A node and its process, if it is running. Nodes are never started automatically. */
 export interface LabNode {
   readonly name: string;
   record(): NodeRecord;
   report(): NodeReport<string>;
-  /** Waits for a stop that is under way. */
+  /** Starts the node, first waiting for any stop in progress. */
   start(): Promise<StartAnswer<string>>;
-  /** SIGTERM, then SIGKILL after the grace. */
+  /** Sends SIGTERM, then SIGKILL after the grace period. */
   stop(options: { graceMs: number }): Promise<StopAnswer<string>>;
-  /** SIGCONT for a process that the kernel shows stopped; waits until it goes on. */
+  /** Sends SIGCONT to a process that the kernel reports as stopped, and waits for it to resume. */
   unpause(): Promise<UnpauseAnswer<string>>;
-  /** As `stop`, when labd itself ends. A frozen process is killed at once: it could not hear SIGTERM. */
+  /** Like `stop`, but for labd shutdown. A frozen process is killed immediately, because it cannot handle SIGTERM. */
   endWithLabd(options: { graceMs: number }): Promise<void>;
 }
 
-/** What a node is made of. `onChange` runs after each change of the record, before anything else happens. */
+/** Dependencies of a node. `onChange` runs synchronously after each change to the record. */
 export interface LabNodeDeps {
   readonly plan: NodePlan<string>;
-  /** Program and arguments; asked at each start. */
+  /** Returns the program and arguments. Called at each start. */
   readonly command: () => readonly string[];
   readonly log: NodeLog;
   readonly now: () => Date;
@@ -38,7 +38,7 @@ interface Running {
   readonly exited: Promise<void>;
 }
 
-/** A node at rest, with what is remembered of it. */
+/** Creates a stopped node from its saved record. */
 export function createLabNode({ plan, command, log, now, saved, onChange, onStarted }: LabNodeDeps): LabNode {
   let record: NodeRecord = saved ?? neverStarted(now());
   let running: Running | undefined;
@@ -59,7 +59,7 @@ export function createLabNode({ plan, command, log, now, saved, onChange, onStar
     const child = spawn(program, args, { stdio: 'pipe', env: nodeEnvironment() });
     child.stdout.on('data', log.write);
     child.stderr.on('data', log.write);
-    // A node that ended while it was written to must not take labd along.
+    // A broken pipe to a node that has exited must not crash labd.
     child.stdin.on('error', () => undefined);
     const exited = new Promise<void>((resolve) => {
       const end = (code: number | null, signal: NodeJS.Signals | null) => {
@@ -97,7 +97,7 @@ export function createLabNode({ plan, command, log, now, saved, onChange, onStar
     report,
     start: () =>
       inTurn(async () => {
-        // labd learns of an end a moment after the kernel.
+        // labd notices an exit slightly later than the kernel.
         const identity = identityOf(record);
         if (identity && !isAlive(identity)) await running?.exited;
         if (running) return { outcome: 'already-running', node: report() };
@@ -141,7 +141,7 @@ function stateOf(child: ChildProcess | undefined): NodeState {
 const GOES_ON_MS = 1_000;
 const LOOK_EVERY_MS = 5;
 
-/** The kernel delivers the signal a moment later. */
+/** Waits for a process to resume, because the kernel delivers SIGCONT asynchronously. */
 async function goesOn(child: ChildProcess): Promise<void> {
   for (let waitedMs = 0; waitedMs < GOES_ON_MS && stateOf(child) === 'paused'; waitedMs += LOOK_EVERY_MS)
     await new Promise((later) => setTimeout(later, LOOK_EVERY_MS));
@@ -155,13 +155,13 @@ function holdsSomething(folder: string): boolean {
   }
 }
 
-/** Small and fixed: nothing of labd's own surroundings (keys, NODE_OPTIONS) reaches a node. */
+/** Returns a minimal environment, so that labd's own variables (keys, NODE_OPTIONS) do not reach a node. */
 function nodeEnvironment(): NodeJS.ProcessEnv {
   const { PATH, HOME, TMPDIR } = process.env;
   return { PATH, HOME, TMPDIR, TZ: 'UTC' };
 }
 
-/** Runs what it is given one after the other, in the order of asking. */
+/** Creates a queue that runs tasks one at a time in submission order. */
 function oneAtATime() {
   let last: Promise<unknown> = Promise.resolve();
   return <T>(work: () => T | Promise<T>): Promise<T> => {

@@ -5,32 +5,34 @@ import { type LabFile, readLabFile, readNodeOptions, writeNodeOptions } from './
 import type { LabIdentity, NodeReport, NodeRole, StartAnswer, StopAnswer, UnpauseAnswer } from './report.js';
 
 /**
- * The nodes of a lab, whatever service they are of; the operator's way to them is `labctl`, with the same verbs. Every method that asks
- * labd throws MedicError `MEDIC_LAB_NOT_RUNNING` when it does not answer and `MEDIC_LAB_UNKNOWN_NODE` for a wrong name.
+ * Client for the nodes of a lab of any service type. `labctl` gives the operator the same commands.
+ *
+ * Methods that call labd throw MedicError `MEDIC_LAB_NOT_RUNNING` if it is not responding, and `MEDIC_LAB_UNKNOWN_NODE`
+ * for an unknown node name.
  */
 export interface LabNodes<Role extends string = NodeRole> {
   readonly dir: string;
   identity(): Promise<LabIdentity>;
-  /** `timeoutMs`: 5 s by default. */
+  /** Lists the nodes. `timeoutMs` defaults to 5 s. */
   ps(options?: { timeoutMs?: number }): Promise<NodeReport<Role>[]>;
   inspect(node: string): Promise<NodeReport<Role>>;
-  /** A node that runs is left alone: `already-running`. */
+  /** Starts a node. Does nothing and reports `already-running` if it is running. */
   start(node: string): Promise<StartAnswer<Role>>;
-  /** SIGTERM, SIGKILL after `graceMs` (10 s by default); the end counts as stopped by request. */
+  /** Sends SIGTERM, then SIGKILL after `graceMs` (10 s by default). The exit counts as stopped by request. */
   stop(node: string, options?: { graceMs?: number }): Promise<StopAnswer<Role>>;
-  /** Lets a process that was frozen by SIGSTOP go on. */
+  /** Resumes a process that was frozen with SIGSTOP. */
   unpause(node: string): Promise<UnpauseAnswer<Role>>;
-  /** Lines, oldest first. */
+  /** Returns log lines, oldest first. */
   logs(node: string, query?: { tail?: number; since?: Date }): Promise<string[]>;
-  /** A node's own configuration, as further options of its start line. Needs no labd. */
+  /** Returns a node's extra command-line options. Works without a running labd. */
   options(node: string): readonly string[];
-  /** Replaces it; it holds from the node's next start on. Needs no labd. */
+  /** Replaces a node's extra options, effective at its next start. Works without a running labd. */
   configure(node: string, options: readonly string[]): void;
 }
 
 const LONGEST_GRACE_MS = 10_000;
 
-/** Connects to the labd of a folder, which need not run yet. */
+/** Connects to a directory's labd, which does not need to be running yet. */
 export function connectNodes<Role extends string>(folder: string): LabNodes<Role> {
   const dir = resolve(folder);
   const get = <T>(path: string, timeoutMs?: number) => askLabd({ dir, method: 'GET', path, timeoutMs }) as Promise<T>;
@@ -51,9 +53,9 @@ export function connectNodes<Role extends string>(folder: string): LabNodes<Role
 }
 
 /**
- * What `lab.json` of a folder says.
+ * Reads a directory's `lab.json`.
  *
- * @throws MedicError `MEDIC_LAB_NOT_RUNNING` when no lab of this service was ever made there
+ * @throws MedicError `MEDIC_LAB_NOT_RUNNING` if no lab for this service was ever created there.
  */
 export function needLab<Shape extends object>(dir: string, subject: string): LabFile<Shape> {
   const lab = readLabFile(dir);

@@ -1,6 +1,6 @@
 import type { NodeReport } from './report.js';
 
-/** The table of `labctl ps`: one line per node, columns padded, a heading. */
+/** Renders the `labctl ps` table, with a heading and one padded line per node. */
 export function nodesTable(nodes: readonly NodeReport[], now: Date): string {
   const rows = [HEADING, ...nodes.map((node) => rowOf(node, now))];
   const widths = HEADING.map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
@@ -22,7 +22,7 @@ function rowOf(node: NodeReport, now: Date): string[] {
   return [name, statusOf(node, now), pid === null ? '-' : String(pid), String(starts), address, statusAddress ?? '-'];
 }
 
-/** In docker's words, with the one thing docker does not say: died, or stopped by request. */
+/** Formats a status as Docker does, and adds whether the node died or was stopped by request. */
 function statusOf({ state, exitCode, startedAt, finishedAt, stoppedByRequest }: NodeReport, now: Date): string {
   switch (state) {
     case 'running':

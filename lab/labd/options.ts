@@ -8,9 +8,12 @@ import type { LabdPlace } from './labd.js';
 import type { NodeScripts } from './start-line.js';
 import { DEFAULT_SHAPE, type LabShape, maxStores } from './topology.js';
 
-/** labd's command line. */
+/** labd's command-line options. */
 export interface LabdOptions extends LabdPlace<LabShape> {
-  /** `pipe`: labd ends when its stdin closes, so it cannot outlive its parent. `none` (`--detach`): it stays. */
+  /**
+   * With `pipe`, labd exits when its stdin closes, so it cannot outlive its parent. With `none` (`--detach`), it keeps
+   * running.
+   */
   readonly leash: 'pipe' | 'none';
   readonly scripts: NodeScripts;
 }
@@ -28,7 +31,11 @@ const OPTIONS = {
   'store-main': { type: 'string' },
 } as const;
 
-/** @throws MedicError `MEDIC_USAGE` that names the option and the value got */
+/**
+ * Parses labd's command line.
+ *
+ * @throws MedicError `MEDIC_USAGE`, naming the option and the value received.
+ */
 export function parseLabdOptions(argv: readonly string[]): LabdOptions {
   const values = parse(argv);
   if (values.dir === undefined) throw usage('--dir is missing: the folder of the lab');

@@ -3,22 +3,22 @@ import { createServer, type Server } from 'node:net';
 import { MedicError } from '../../src/domain/errors.js';
 import { LOOPBACK, PORTS_PER_LAB } from './topology.js';
 
-/** Below Linux' ephemeral ports (32768 and up), so that no outgoing connection takes a port while a node is down. */
+/** Below Linux's ephemeral range (32768 and up), so that no outgoing connection takes a port while its node is down. */
 const FIRST_PORT = 21_000;
 const BLOCKS = 360;
 
-/** What to try, in order. */
+/** Preferences for choosing a port block. */
 export interface PortWish {
   readonly dir: string;
-  /** Asked for by a person: this block or none. */
+  /** Base port requested by the user. No other block is tried. */
   readonly explicit?: number;
-  /** The block that this lab had before. */
+  /** Base port that this lab used previously. */
   readonly kept?: number;
 }
 
 /**
- * Bases of port blocks in the order in which they are tried: the block kept from an earlier run, then one that
- * follows from the folder's name (so two labs on a machine seldom meet), then the others.
+ * Returns candidate base ports in order of preference. The previous block comes first, then one derived from the
+ * directory's path so that labs rarely collide, then all others.
  */
 export function portCandidates({ dir, explicit, kept }: PortWish): number[] {
   if (explicit !== undefined) return [explicit];
@@ -28,11 +28,11 @@ export function portCandidates({ dir, explicit, kept }: PortWish): number[] {
 }
 
 /**
- * Binds `server` to the first port of the first block in which every port is free. Whoever holds the first port owns
- * the block, so two labds never take the same one.
+ * Binds `server` to the first port of the first block that is entirely free. Holding the first port claims the block,
+ * so two labds never share one.
  *
- * @returns the block's base
- * @throws MedicError `MEDIC_PORT_TAKEN` when none is free
+ * @returns The block's base port.
+ * @throws MedicError `MEDIC_PORT_TAKEN` if no block is free.
  */
 export async function claimPorts(server: Server, wish: PortWish): Promise<number> {
   for (const base of portCandidates(wish)) {

@@ -1,58 +1,60 @@
-/** What a node is: a member of the PD group, or a store. */
+/** A node is either a PD member or a store. */
 export type NodeRole = 'pd' | 'store';
 
-/** `paused`: the kernel shows the process as stopped (SIGSTOP). */
+/** `paused` means that the kernel reports the process as stopped (SIGSTOP). */
 export type NodeState = 'running' | 'paused' | 'exited';
 
 /**
- * What labd knows of one node; the JSON of `labctl ps --json` and `labctl inspect`.
- *
- * `stoppedByRequest` tells *stopped by request* from *died*: it is true only when the present end was asked for.
+ * labd's report on one node, as printed by `labctl ps --json` and `labctl inspect`. `stoppedByRequest` is true only if
+ * the latest exit was requested, which distinguishes a stop from a crash.
  */
 export interface NodeReport<Role extends string = NodeRole> {
   readonly name: string;
   readonly role: Role;
   readonly state: NodeState;
   readonly pid: number | null;
-  /** Start of the process in kernel ticks since boot: with `pid` it names one process for good. Null off Linux. */
+  /**
+   * Process start time in kernel ticks since boot. Together with `pid`, it identifies the process. `null` on non-Linux
+   * systems.
+   */
   readonly processStart: string | null;
-  /** 128 + signal number when a signal ended it, as a shell and Docker say it. */
+  /** If a signal ended the process, this is 128 plus the signal number, as in shells and Docker. */
   readonly exitCode: number | null;
   readonly signal: string | null;
   readonly startedAt: string;
   readonly finishedAt: string | null;
   readonly stoppedByRequest: boolean;
-  /** How many times a process was started for this node since the lab was made. */
+  /** Number of times this node has been started since the lab was created. */
   readonly starts: number;
-  /** `host:port` of PD's client port or of the store's client port. */
+  /** `host:port` of the node's client port. */
   readonly address: string;
   readonly clientUrl?: string;
   readonly statusAddress?: string;
   readonly dataDir: string;
-  /** Its data folder holds something. A node that is started without data is a new one. */
+  /** True if the data directory is not empty. A node started without data is a new node. */
   readonly hasData: boolean;
   readonly argv: readonly string[];
 }
 
-/** Answer of a start: a node that runs (paused included) is left alone. */
+/** Result of a start request. A running or paused node is left alone. */
 export interface StartAnswer<Role extends string = NodeRole> {
   readonly outcome: 'started' | 'already-running';
   readonly node: NodeReport<Role>;
 }
 
-/** Answer of a stop: `killed` when SIGTERM was not enough within the grace. */
+/** Result of a stop request. `killed` means that the node did not exit within the grace period after SIGTERM. */
 export interface StopAnswer<Role extends string = NodeRole> {
   readonly outcome: 'stopped' | 'killed' | 'already-exited';
   readonly node: NodeReport<Role>;
 }
 
-/** Answer of an unpause: `not-running` when there is no process that could go on. */
+/** Result of an unpause request. `not-running` means that there is no process to resume. */
 export interface UnpauseAnswer<Role extends string = NodeRole> {
   readonly outcome: 'resumed' | 'already-running' | 'not-running';
   readonly node: NodeReport<Role>;
 }
 
-/** Who answers behind labd's port. */
+/** Identifies the lab and the labd process behind a port. */
 export interface LabIdentity {
   readonly labId: string;
   readonly dir: string;

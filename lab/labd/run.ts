@@ -2,13 +2,13 @@ import { MedicError } from '../../src/domain/errors.js';
 import { firstReasonToEnd } from './first-reason-to-end.js';
 import type { Labd } from './labd.js';
 
-/** What the command line of a daemon asks for. */
+/** A daemon's parsed command line. */
 export interface LabdRun {
   readonly leash: 'pipe' | 'none';
   readonly start: () => Promise<Labd>;
 }
 
-/** The life of a daemon: it starts a lab, and ends when somebody asks for that. What is wrong goes to stderr. */
+/** Starts a lab and runs it until shutdown is requested. Errors go to stderr. */
 export async function runLabd(read: () => LabdRun): Promise<never> {
   try {
     const { leash, start } = read();

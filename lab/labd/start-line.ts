@@ -2,10 +2,10 @@ import type { ProfileName } from '../../src/domain/profile.js';
 import type { NodeRole } from './report.js';
 import type { LabShape, NodePlan } from './topology.js';
 
-/** The script that runs a node, by role. Tests put their own here. */
+/** The script that runs each node role. Tests substitute their own. */
 export type NodeScripts = Readonly<Record<NodeRole, string>>;
 
-/** What a start line is made of. */
+/** Inputs for building a node's command line. */
 export interface StartLineInput {
   readonly node: NodePlan;
   readonly nodes: readonly NodePlan[];
@@ -14,17 +14,20 @@ export interface StartLineInput {
   readonly shape: Pick<LabShape, 'regions' | 'regionMib'>;
 }
 
-/** Arguments for Node that start one node: how it runs, its script, then PD's or TiKV's own style of options. */
+/**
+ * Returns the Node.js arguments that start a node: engine flags, the script, and then PD-style or TiKV-style options.
+ */
 export function startLine(input: StartLineInput): string[] {
   const options = input.node.role === 'pd' ? pdOptions(input) : storeOptions(input);
   return [...ENGINE, input.scripts[input.node.role], ...options];
 }
 
 /**
- * Seven nodes share a laptop: a small young generation keeps garbage from growing the resident set, and compiling what is seldom
- * hot costs more than it gains. Without the optimising compiler an idle lab takes two thirds of what it takes with it in its first half
- * minute; without baseline code for what runs but once it starts with four fifths of the work. All supported versions of Node know
- * these flags.
+ * V8 flags that let seven nodes share a laptop. All supported Node versions accept them.
+ *
+ * A small young generation keeps garbage from growing the resident set. Little code is hot, so disabling the optimising
+ * compiler cuts an idle lab's cost by a third in its first 30 s. Skipping baseline compilation of run-once code cuts
+ * start-up work by 20%.
  */
 export const ENGINE = ['--max-semi-space-size=2', '--max-old-space-size=128', '--no-opt', '--sparkplug'];
 

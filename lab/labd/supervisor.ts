@@ -6,30 +6,37 @@ import { identityOf, type NodeRecord, startsWithLabd } from './node-record.js';
 import { isAlive, type ProcessIdentity, signalProcess } from './process-look.js';
 import type { NodePlan } from './topology.js';
 
-/** The nodes of a lab, in the order of the plan. */
+/** Manages a lab's nodes, in plan order. */
 export interface Supervisor {
   readonly nodes: readonly LabNode[];
-  /** @throws MedicError `MEDIC_LAB_UNKNOWN_NODE` */
+  /**
+   * Returns a node by name.
+   *
+   * @throws MedicError `MEDIC_LAB_UNKNOWN_NODE`
+   */
   node(name: string): LabNode;
-  /** Starts what ran when the labd before ended, and what never ran. What had died or was stopped stays as it is. */
+  /**
+   * Starts new nodes and those that were running when the previous labd exited. Spare nodes that never ran, and nodes
+   * that died or were stopped, stay down.
+   */
   startAll(): Promise<void>;
-  /** Ends every node, each within the grace. */
+  /** Stops every node, each within the grace period. */
   endAll(options: { graceMs: number }): Promise<void>;
 }
 
-/** What a supervisor is made of. */
+/** Dependencies of a supervisor. */
 export interface SupervisorDeps<Role extends string> {
   readonly dir: string;
   readonly saved: StateFile;
   readonly nodes: readonly NodePlan<Role>[];
-  /** Program and arguments that start a node; asked at each start. */
+  /** Returns the program and arguments that start a node. Called at each start. */
   readonly command: (node: NodePlan<Role>) => readonly string[];
   readonly now: () => Date;
-  /** Hears of every process that is started. */
+  /** Called for every process that is started. */
   readonly onStarted: (process: ProcessIdentity) => void;
 }
 
-/** Makes the nodes; every change of one is on disk (`state.json`) before anybody hears of it. */
+/** Creates the nodes. Every change to a node is written to `state.json` before it is reported. */
 export function createSupervisor<Role extends string>(deps: SupervisorDeps<Role>): Supervisor {
   const { dir, saved, now, onStarted, command, nodes: plans } = deps;
   const persist = () => writeStateFile(dir, Object.fromEntries(nodes.map((node) => [node.name, node.record()])));
@@ -68,9 +75,9 @@ export function createSupervisor<Role extends string>(deps: SupervisorDeps<Role>
 const LEFTOVER_POLL_MS = 50;
 
 /**
- * Ends processes that an earlier labd of this folder left, and waits until they are gone and their data is free.
+ * Kills processes left by an earlier labd in this directory, and waits until they exit and release their data.
  *
- * @throws MedicError `MEDIC_LAB_FAILED` when one is still there at the deadline
+ * @throws MedicError `MEDIC_LAB_FAILED` if one is still running at the deadline.
  */
 export async function endLeftovers({ saved, deadlineMs }: { saved: StateFile; deadlineMs: number }): Promise<void> {
   const processes = Object.values(saved).flatMap((record) => identityOf(record) ?? []);
@@ -85,7 +92,9 @@ export async function endLeftovers({ saved, deadlineMs }: { saved: StateFile; de
   }
 }
 
-/** A record whose labd was killed says that its process runs; by now it does not. */
+/**
+ * Marks a record as finished. If the previous labd was killed, the record still shows a process that no longer exists.
+ */
 function atRest(record: NodeRecord | undefined, at: Date): NodeRecord | undefined {
   if (record === undefined || record.finishedAt !== null) return record;
   return { ...record, pid: null, processStart: null, finishedAt: at.toISOString() };

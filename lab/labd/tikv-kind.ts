@@ -3,7 +3,7 @@ import type { NodeRole } from './report.js';
 import { type NodeScripts, startLine } from './start-line.js';
 import { DEFAULT_SHAPE, type LabShape, planNodes } from './topology.js';
 
-/** The stand-ins of PD and TiKV, each a process of Node. */
+/** Lab type for the PD and TiKV simulators, each of which is a Node.js process. */
 export const tikvKind = (scripts: NodeScripts): LabKind<LabShape, NodeRole> => ({
   subject: 'tikv',
   usualShape: DEFAULT_SHAPE,

@@ -1,15 +1,15 @@
 import { join } from 'node:path';
 import { writeWhole } from './files.js';
 
-/** A program that the operator finds on the host of a lab. */
+/** A program available to the operator on a lab's host. */
 export interface Tool {
   readonly dir: string;
   readonly name: string;
-  /** What it runs, before its own arguments. */
+  /** Command to run, to which the tool's own arguments are appended. */
   readonly command: readonly string[];
 }
 
-/** Writes it into the folder `bin` of the lab, with the paths of this run; nothing of it is in the project. */
+/** Writes a wrapper script with this run's paths to the lab's `bin` directory. Nothing is written to the project. */
 export function writeTool({ dir, name, command }: Tool): void {
   const text = `#!/bin/sh\nexec ${command.map(quoted).join(' ')} "$@"\n`;
   writeWhole({ file: join(dir, 'bin', name), text, mode: 0o755 });

@@ -2,30 +2,33 @@ import { join } from 'node:path';
 import type { ProfileName } from '../../src/domain/profile.js';
 import type { NodeRole } from './report.js';
 
-/** Everything listens here; the lab never leaves the machine. */
+/** All lab services listen on loopback only. */
 export const LOOPBACK = '127.0.0.1';
 
-/** A lab owns this many consecutive ports: labd's own, two per PD (client, peer), two per store (client, status). */
+/**
+ * Number of consecutive ports per lab. labd uses one, each PD uses two (client, peer) and each store uses two (client,
+ * status).
+ */
 export const PORTS_PER_LAB = 32;
 
-/** Sizes of a lab, fixed when it is made: the seed layout of the regions depends on them. */
+/** Size of a lab. It is fixed at creation, because the initial region layout depends on it. */
 export interface LabShape {
-  /** Members of the PD group. */
+  /** Number of PD members. */
   readonly pds: number;
   readonly stores: number;
-  /** Regions that the seed layout writes. */
+  /** Number of regions in the initial layout. */
   readonly regions: number;
-  /** MiB that each region is said to hold at least; PD moves what is larger than 20 MiB five times slower. */
+  /** Minimum size in MiB reported for each region. PD moves regions larger than 20 MiB five times more slowly. */
   readonly regionMib: number;
 }
 
-/** The defaults of a new lab. */
+/** Default size of a new lab. */
 export const DEFAULT_SHAPE: LabShape = { pds: 3, stores: 4, regions: 24, regionMib: 0 };
 
-/** The part of a shape that is about regions, where it is not to be the usual one. */
+/** Overrides for the region settings of a lab shape. */
 export type LabRegions = Partial<Pick<LabShape, 'regions' | 'regionMib'>>;
 
-/** One node and where it lives. `Role`: what nodes of its service can be. */
+/** A node and its location. `Role` lists the node roles of its service. */
 export interface NodePlan<Role extends string = NodeRole> {
   readonly name: string;
   readonly role: Role;
@@ -37,21 +40,21 @@ export interface NodePlan<Role extends string = NodeRole> {
   readonly peerUrl?: string;
   /** Store only. */
   readonly statusAddress?: string;
-  /** Nobody starts it with the lab: it is there to be added. */
+  /** True if the node does not start with the lab and is available to be added later. */
   readonly isSpare?: true;
 }
 
-/** Where a reader of the cluster finds its parts. */
+/** Addresses that a client needs to observe the cluster. */
 export interface LabTopology {
   readonly pd: readonly { readonly name: string; readonly clientUrl: string }[];
   readonly stores: readonly { readonly name: string; readonly address: string; readonly statusAddress: string }[];
   readonly profile: ProfileName;
   readonly dir: string;
-  /** Name of the one host on which all nodes run. */
+  /** Name of the single host that runs all nodes. */
   readonly host: 'lab';
 }
 
-/** All nodes of a lab, PDs first: `pd-0..`, then `tikv-0..`. The same shape and base port give the same plan. */
+/** Plans all nodes of a lab, first `pd-0..` and then `tikv-0..`. The same shape and base port produce the same plan. */
 export function planNodes({ dir, basePort, shape }: { dir: string; basePort: number; shape: LabShape }): NodePlan[] {
   const storePort = basePort + 1 + 2 * shape.pds;
   return [
@@ -60,12 +63,12 @@ export function planNodes({ dir, basePort, shape }: { dir: string; basePort: num
   ];
 }
 
-/** Most stores that fit into the ports of a lab with so many PDs. */
+/** Returns the maximum number of stores that fit in a lab's port block alongside `pds` PD members. */
 export function maxStores(pds: number): number {
   return Math.floor((PORTS_PER_LAB - 1) / 2) - pds;
 }
 
-/** The readers' view of a plan. */
+/** Converts a node plan to the topology that clients use. */
 export function topologyOf({
   dir,
   profile,

@@ -6,13 +6,17 @@ import type { LimiterNode } from './topology.js';
 
 const REQUEST_MS = 1_000;
 
-/** What a node says of itself; `null`: it does not answer. */
+/** Returns a node's status, or `null` if it is not responding. */
 export const askLimiter = (node: LimiterNode): Promise<LimiterStatus | null> => ask(node, '/status');
 
-/** How the clients are served; `null`: they do not answer. */
+/** Returns the clients' report, or `null` if they are not responding. */
 export const askClients = (node: LimiterNode): Promise<ClientsReport | null> => ask(node, '/');
 
-/** How the clients were served since this was last asked; `null`: they do not answer. `demand`: how they call from now on. */
+/**
+ * Returns the clients' results since the previous call, or `null` if they are not responding.
+ *
+ * @param demand - The traffic pattern to use from now on.
+ */
 export const takeServed = (node: LimiterNode, demand?: Demand): Promise<ServedReport | null> =>
   ask(node, demand ? `/demand?is=${demand}` : '/served', 'POST');
 

@@ -5,9 +5,9 @@ import { createLimiterHealth, type LimiterHealth } from './health.js';
 import type { LimiterShape } from './kind.js';
 import { type LimiterNode, type LimiterRole, planLimiter } from './topology.js';
 
-/** Code's way to a limiter's lab. */
+/** Client for a rate limiter lab. */
 export interface LimiterLab extends LabNodes<LimiterRole> {
-  /** Needs no labd. */
+  /** Returns the lab's topology. Works without a running labd. */
   topology(): LimiterTopology;
   waitHealthy: LimiterHealth;
 }
@@ -15,14 +15,14 @@ export interface LimiterLab extends LabNodes<LimiterRole> {
 export interface LimiterTopology {
   readonly nodes: readonly LimiterNode[];
   readonly profile: ProfileName;
-  /** Name of the one host on which all nodes run. */
+  /** Name of the single host that runs all nodes. */
   readonly host: 'lab';
 }
 
 /**
- * Connects to the lab in a folder; its labd need not run yet.
+ * Connects to the lab in a directory. Its labd does not need to be running yet.
  *
- * @throws MedicError `MEDIC_LAB_NOT_RUNNING` when no lab of a limiter was ever made there
+ * @throws MedicError `MEDIC_LAB_NOT_RUNNING` if no rate limiter lab was ever created there.
  */
 export function connectLimiter(folder: string): LimiterLab {
   const dir = resolve(folder);

@@ -1,4 +1,4 @@
-/** The daemon that started this process holds the other end of its stdin: a lab must not outlive it. */
+/** Exits when labd closes this process's stdin, so that the lab cannot outlive its daemon. */
 export function endWithLabd(): void {
   process.stdin.on('close', () => process.exit(0)).resume();
   process.on('SIGTERM', () => process.exit(0));

@@ -1,7 +1,7 @@
 import { askClients, askLimiter } from './ask.js';
 import { type LimiterNode, ofRole } from './topology.js';
 
-/** Healthy, or what was missing at the deadline, in words. */
+/** Waits for the lab to become healthy. The result describes any conditions still unmet at the deadline. */
 export type LimiterHealth = (wish: {
   readonly deadlineMs: number;
 }) => Promise<
@@ -11,7 +11,7 @@ export type LimiterHealth = (wish: {
 
 const LOOK_EVERY_MS = 250;
 
-/** Waits until each node answers and all clients are served as agreed. */
+/** Creates a function that waits until every node responds and all clients get correct decisions. */
 export function createLimiterHealth(nodes: () => readonly LimiterNode[]): LimiterHealth {
   return async ({ deadlineMs }) => {
     const begun = performance.now();

@@ -7,7 +7,7 @@ import { confFile, writeRedisConfs } from './redis-conf.js';
 import { makeSource } from './source.js';
 import { type LimiterNode, type LimiterRole, linkPort, ofRole, planLimiter, portOf } from './topology.js';
 
-/** It has one size. */
+/** The rate limiter lab has a fixed size. */
 export type LimiterShape = Readonly<Record<string, never>>;
 
 const SCRIPTS = {
@@ -17,7 +17,7 @@ const SCRIPTS = {
   job: './job/main.js',
 };
 
-/** The limiter on a real Redis. */
+/** Lab type for the rate limiter on a real Redis. */
 export const limiterKind = ({ server, cli }: RedisProgram): LabKind<LimiterShape, LimiterRole> => ({
   subject: 'rate-limiter',
   usualShape: {},

@@ -1,14 +1,18 @@
-/** What was counted in the last seconds, by name. */
+/** Named counters over the last two seconds. */
 export interface Lately<Name extends string> {
   add(name: Name, by?: number): void;
-  /** Sums over the present second and {@link SPAN_S} before it. */
+  /** Returns the sums for the current second and the {@link SPAN_S} seconds before it. */
   sums(): Readonly<Record<Name, number>>;
 }
 
-/** This second and the one before: what was over by then does not look as if it went on. */
+/** Number of past seconds included. It is small so that a problem that has ended does not appear to continue. */
 export const SPAN_S = 1;
 
-/** @param now - ms, of a clock that never jumps */
+/**
+ * Creates the counters.
+ *
+ * @param now - A monotonic clock in milliseconds.
+ */
 export function countLately<Name extends string>(names: readonly Name[], now: () => number): Lately<Name> {
   const nothing = () => Object.fromEntries(names.map((name) => [name, 0])) as Record<Name, number>;
   const seconds = new Map<number, Record<Name, number>>();

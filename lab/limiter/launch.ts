@@ -5,13 +5,13 @@ import { connectLimiter, type LimiterLab } from './client.js';
 
 export interface LimiterLaunch {
   readonly dir: string;
-  /** Default: `fast`. */
+  /** @default 'fast' */
   readonly profile?: ProfileName;
-  /** See `LaunchOptions` of `labd/launch.ts`. */
+  /** See `LaunchOptions` in `labd/launch.ts`. */
   readonly leash?: 'pipe' | 'none';
 }
 
-/** Starts the labd of a limiter's lab. */
+/** Starts the labd of a rate limiter lab. */
 export function launchLimiter({ dir: folder, profile, leash = 'pipe' }: LimiterLaunch): LaunchedDaemon<LimiterLab> {
   const dir = resolve(folder);
   const args = ['--dir', dir, ...(profile ? ['--profile', profile] : [])];

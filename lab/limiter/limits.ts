@@ -1,16 +1,16 @@
 import type { Limit } from './tenants.js';
 
-/** `limits.json`: limits by key; `name:*` holds for all keys that begin so. */
+/** Contents of `limits.json`, with limits by key. An entry such as `name:*` applies to all keys with that prefix. */
 export interface Limits {
   readonly default: Limit;
   readonly keys: Readonly<Record<string, Limit>>;
 }
 
-/** The limit of a key: its own, that of its group, or the default. */
+/** Returns a key's own limit, falling back to its group's limit and then the default. */
 export const limitOf = ({ keys, default: usual }: Limits, key: string): Limit =>
   keys[key] ?? keys[`${key.split(':', 1)[0]}:*`] ?? usual;
 
-/** One limit that is another one than it was, each as `10/1000ms`; `-`: there is none of its own. */
+/** A changed limit. Values have the form `10/1000ms`, or `-` if the key has no limit of its own. */
 export interface LimitChange {
   readonly key: string;
   readonly was: string;
@@ -25,7 +25,7 @@ export function limitChanges(was: Limits, now: Limits): readonly LimitChange[] {
   return changes.filter((change) => change.was !== change.now);
 }
 
-/** `was` with another limit for one key. Throws for a text that is none. */
+/** Returns a copy of the limits with one key's limit replaced. Throws if `text` is not a valid limit. */
 export function withLimit({ default: usual, keys }: Limits, key: string, text: string): Limits {
   const { [key]: _, ...others } = keys;
   return { default: usual, keys: text === '-' ? others : { ...others, [key]: limitIn(text) } };
@@ -39,7 +39,11 @@ function limitIn(text: string): Limit {
   return { limit: Number(limit), windowMs: Number(windowMs) };
 }
 
-/** @throws Error that names what is wrong with the text of a `limits.json` */
+/**
+ * Parses the contents of `limits.json`.
+ *
+ * @throws Error describing the problem if the contents are invalid.
+ */
 export function parseLimits(text: string): Limits {
   const limits = JSON.parse(text) as Partial<Limits>;
   const all = [limits.default, ...Object.values(limits.keys ?? {})];

@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { writeWhole } from '../labd/files.js';
 import { type Limits, parseLimits } from './limits.js';
 
-/** What all nodes work by; they take up a change of it within half a second. */
+/** The live configuration of all nodes. They pick up changes within half a second. */
 export interface Live {
-  /** The commit that was deployed. */
+  /** The deployed commit. */
   readonly revision: string;
   readonly window: string;
   readonly limits: Limits;
-  /** The limits as they were deployed: somebody may change those above while it runs. */
+  /** The limits as deployed. `limits` can differ if it was changed at runtime. */
   readonly deployed: Limits;
 }
 
@@ -20,7 +20,7 @@ export const readLive = (dir: string): Live => JSON.parse(readFileSync(liveFile(
 export const writeLive = (dir: string, live: Live): void =>
   writeWhole({ file: liveFile(dir), text: `${JSON.stringify(live, null, 2)}\n`, mode: 0o600 });
 
-/** Puts the files of a release to work. */
+/** Builds the live configuration from a release's files. */
 export const liveFrom = (revision: string, files: Readonly<Record<'window.lua' | 'limits.json', string>>): Live => {
   const limits = parseLimits(files['limits.json']);
   return { revision, window: files['window.lua'], limits, deployed: limits };

@@ -5,7 +5,7 @@ import { runLabd } from '../labd/run.js';
 import { redisProgram } from '../redis/program.js';
 import { limiterKind } from './kind.js';
 
-/** The daemon of a limiter's lab: `main.js --dir LAB [--profile fast|real] [--detach]`. */
+/** Daemon for a rate limiter lab: `main.js --dir LAB [--profile fast|real] [--detach]`. */
 const { values } = parseArgs({
   options: {
     dir: { type: 'string', default: '' },

@@ -14,8 +14,8 @@ export interface RedisLab {
 }
 
 /**
- * Writes the configurations of Redis and Sentinel, unless they are there: both write down in them who is the primary. Other ports than
- * before need new ones.
+ * Writes the Redis and Sentinel configuration files unless they already exist for these ports. Existing files are
+ * preserved, because both programs record the current primary in them.
  */
 export function writeRedisConfs({ dir, profile, nodes }: RedisLab): void {
   const [redis, sentinels] = [ofRole(nodes, 'redis'), ofRole(nodes, 'sentinel')];
@@ -40,7 +40,7 @@ const common = (node: LimiterNode): readonly string[] => [
   `dir ${JSON.stringify(node.dataDir)}`,
 ];
 
-/** Nothing is saved: what such a Redis knows is gone when its process ends, unless another one has it. */
+/** Persistence is off, so data is lost when a Redis process exits unless another server has a copy. */
 const REDIS = [
   'save ""',
   'appendonly no',
@@ -50,7 +50,7 @@ const REDIS = [
   'repl-diskless-sync-delay 0',
 ];
 
-/** Sentinel ships with 30 s; those who depend on it mostly set a few. */
+/** Sentinel's default is 30 s, but most deployments that depend on it use a few seconds. */
 const DOWN_AFTER_MS: Readonly<Record<ProfileName, number>> = { fast: 2_000, real: 10_000 };
 
 const sentinel = (primary: LimiterNode, profile: ProfileName): readonly string[] => [

@@ -1,19 +1,22 @@
 import type { Limits } from './limits.js';
 import { BLOCKED, type Limit, TENANTS } from './tenants.js';
 
-/** What a node loads when it is deployed: files by name. */
+/** A deployable revision and the files that a node loads from it. */
 export interface Revision {
-  /** First line of its commit. */
+  /** The commit's subject line. */
   readonly subject: string;
   readonly files: Readonly<Record<'window.lua' | 'limits.json', string>>;
-  /** Deployed to a new lab. */
+  /** Marks the revision deployed to a new lab. */
   readonly isFirst?: true;
   readonly tag?: string;
 }
 
 /**
- * Decides on one call. KEYS: the calls of a key that were let through, by their time. ARGV: now and the length of the window in ms, the
- * limit, an id for the call. Returns whether it may pass, and else after how many ms the next one may.
+ * Returns the Lua script that decides one call.
+ *
+ * KEYS holds a key's allowed calls, scored by time. ARGV holds the current time and the window length in milliseconds,
+ * the limit and a call ID. The script returns whether the call is allowed and, if not, the milliseconds until the next
+ * one will be.
  */
 const windowScript = (
   isFull: string,
@@ -40,7 +43,7 @@ const limits = (keys: readonly (Limit & { readonly key: string })[]): string => 
   return `${JSON.stringify(all, null, 2)}\n`;
 };
 
-/** The history of the service, the oldest first. The last one counts a call too few, and lets one too many through. */
+/** The service's revisions, oldest first. The last has an off-by-one bug that allows one call too many. */
 export const REVISIONS: readonly Revision[] = [
   {
     subject: 'A sliding window for each key',

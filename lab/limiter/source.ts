@@ -5,10 +5,13 @@ import { MedicError } from '../../src/domain/errors.js';
 import { type Live, liveFrom, writeLive } from './live.js';
 import { REVISIONS } from './revisions.js';
 
-/** The repository from which the service is deployed. */
+/** Returns the path of the repository from which the service is deployed. */
 export const sourceDir = (dir: string): string => join(dir, 'source');
 
-/** Makes the repository with its history and deploys the first revision, unless a lab was made here before. Needs `git`. */
+/**
+ * Creates the repository with its history and deploys the initial revision, unless the repository already exists.
+ * Requires `git`.
+ */
 export function makeSource(dir: string): void {
   const folder = sourceDir(dir);
   if (existsSync(join(folder, '.git'))) return;
@@ -24,9 +27,9 @@ export function makeSource(dir: string): void {
 }
 
 /**
- * Puts a revision to work: its script and its limits.
+ * Deploys a revision's script and limits.
  *
- * @throws MedicError `MEDIC_USAGE` when the repository does not have it
+ * @throws MedicError `MEDIC_USAGE` if the revision is not in the repository.
  */
 export function deploy(dir: string, revision: string): Live {
   const commit = commitOf(dir, revision);
@@ -36,11 +39,15 @@ export function deploy(dir: string, revision: string): Live {
   return live;
 }
 
-/** @throws MedicError `MEDIC_USAGE` when the repository does not have it */
+/**
+ * Resolves a revision to a commit hash.
+ *
+ * @throws MedicError `MEDIC_USAGE` if the revision is not in the repository.
+ */
 export const commitOf = (dir: string, revision: string): string =>
   git(dir, 'rev-parse', '--verify', '--quiet', '--end-of-options', `${revision}^{commit}`).trim();
 
-/** Whatever the user's own configuration says of hooks, names and signatures. */
+/** Ignores the user's Git configuration, including hooks, identity and signing. */
 const ALONE = { GIT_CONFIG_GLOBAL: '/dev/null', GIT_CONFIG_SYSTEM: '/dev/null' };
 const AUTHOR = [
   '-c',

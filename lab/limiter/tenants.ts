@@ -1,10 +1,10 @@
-/** So many calls in any window of this length. */
+/** Maximum number of calls in any window of the given length. */
 export interface Limit {
   readonly limit: number;
   readonly windowMs: number;
 }
 
-/** A customer of the service: what was agreed, and how often it calls. */
+/** A customer of the service, with its agreed limit and its call rate. */
 export interface Tenant extends Limit {
   readonly key: string;
   readonly perSecond: number;
@@ -17,8 +17,8 @@ const DAY_MS = 86_400_000;
 const ordinary = (key: string): Tenant => ({ key, limit: 10, windowMs: 1_000, perSecond: 4 });
 
 /**
- * Six that keep to what was agreed; one that calls thirty times too often, and is refused from the caches of the nodes; and one whose calls
- * of the day are soon used up: Redis must not forget that.
+ * Six tenants stay within their limits. One calls at 30 times its limit and is refused from the nodes' caches. One soon
+ * uses up its daily quota, which Redis must not forget.
  */
 export const TENANTS: readonly Tenant[] = [
   ...['acme', 'birch', 'cobalt', 'dune', 'ember', 'fjord'].map(ordinary),
@@ -26,8 +26,8 @@ export const TENANTS: readonly Tenant[] = [
   { key: 'trial', limit: 20, windowMs: DAY_MS, perSecond: 1 },
 ];
 
-/** Keys that may not call at all: `blocked:` and whatever. */
+/** Blocks all calls for keys that start with `blocked:`. */
 export const BLOCKED: Limit & { readonly key: string } = { key: 'blocked:*', limit: 0, windowMs: DAY_MS };
 
-/** What the flooding client calls as. */
+/** The tenant that the flooding client uses. */
 export const FLOOD: Tenant = { key: 'flood', limit: 10, windowMs: 1_000, perSecond: 150 };

@@ -3,21 +3,24 @@ import type { NodePlan } from '../labd/topology.js';
 import { LOOPBACK } from '../labd/topology.js';
 
 /**
- * `link`: the line between the nodes and Redis, which carries only so much. `clients`: they call the nodes as agreed, or flood them.
- * `job`: somebody else's report on the same Redis.
+ * Node roles. `link` is the bandwidth-limited connection between the nodes and Redis. `clients` sends normal or flood
+ * traffic to the nodes. `job` is an unrelated report on the same Redis.
  */
 export type LimiterRole = 'redis' | 'sentinel' | 'link' | 'limiter' | 'clients' | 'job';
 
 export type LimiterNode = NodePlan<LimiterRole>;
 
-/** The name under which Sentinel watches the primary. */
+/** The name under which Sentinel monitors the primary. */
 export const PRIMARY = 'limits';
 
 const REDIS = 2;
 const SENTINELS = 3;
 const LIMITERS = 3;
 
-/** `limiter-3`, `clients-1` and `job-0` are spares: one more node to be added, and what floods or slows the service. */
+/**
+ * Plans the lab's nodes. Three are spares: `limiter-3` for scaling out, `clients-1` for flooding the service and
+ * `job-0` for slowing it down.
+ */
 export function planLimiter({ dir, basePort }: { readonly dir: string; readonly basePort: number }): LimiterNode[] {
   const place = (role: LimiterRole, index: number, port: number): LimiterNode => {
     const name = `${role}-${index}`;
@@ -43,7 +46,7 @@ export function planLimiter({ dir, basePort }: { readonly dir: string; readonly 
   ];
 }
 
-/** Behind its own port the link has one for each Redis, in their order. */
+/** Returns the link's port for a Redis server. The link has one per server, counting up from its own port. */
 export const linkPort = (link: LimiterNode, redis: number): number => portOf(link) + redis;
 
 export const portOf = ({ address }: Pick<LimiterNode, 'address'>): number => Number(address.split(':').at(-1));

@@ -4,19 +4,22 @@ import type { MachineFile, MachinePlan } from './machine.js';
 import { tagOf } from './network.js';
 import { system } from './system.js';
 
-/** The user of the machines by whom people and Medic come; `sudo` asks him for no password. */
+/** The account that operators and Medic use on the machines. It has passwordless `sudo`. */
 export const USER = 'medic';
 
-/** Of `ssh`, for `-F`: it knows the machines of a lab by their names and addresses. */
+/** Returns the path of the config for `ssh -F`, which lists the lab's machines by name and address. */
 export const sshConfigOf = (dir: string): string => join(dir, 'ssh', 'config');
 
-/** The same for whoever logs in often, as docs/hosts.md advises: commands share a connection. */
+/**
+ * Returns the path of the same SSH config with connection sharing enabled, as docs/hosts.md recommends for frequent
+ * logins.
+ */
 export const sharingConfigOf = (dir: string): string => join(dir, 'ssh', 'sharing');
 
 /**
- * The keys of a lab, made at its first start, and a configuration of ssh in which its machines are known hosts.
+ * Generates the lab's SSH keys on first start, and writes an SSH config that has its machines as known hosts.
  *
- * @returns what each machine needs, to let the user in and to be known
+ * @returns The files that each machine needs to authorise the user and identify itself.
  */
 export async function provideAccess(dir: string, machines: readonly MachinePlan[]): Promise<readonly MachineFile[]> {
   const folder = join(dir, 'ssh');
@@ -45,11 +48,13 @@ const configText = (folder: string, machines: readonly MachinePlan[]): string =>
     '  IdentitiesOnly yes',
     `  UserKnownHostsFile "${join(folder, 'known_hosts')}"`,
     '  StrictHostKeyChecking yes',
-    // The usual one takes most of the processor time of a login, and these never leave this machine.
+    // The default key exchange takes most of a login's CPU time, and these connections never leave this machine.
     '  KexAlgorithms curve25519-sha256',
     '',
   ].join('\n');
 
-/** The folder of a lab may have a longer name than a socket can. */
+/**
+ * Returns the connection sharing settings. The socket is in /run, because the lab's path may be too long for a socket.
+ */
 const sharingText = (dir: string): string =>
   `  ControlMaster auto\n  ControlPath /run/medic-${tagOf(dir)}-%h\n  ControlPersist 20\n`;

@@ -14,8 +14,8 @@ import { initOf, outerPidOf } from './processes.js';
 import { needRunning, readRecord } from './record.js';
 
 /**
- * Code's way to a cluster on machines, with the verbs of every lab. It goes in from outside, by the kernel, and not by the ssh
- * that Medic and people use. Throws as `connectLab` does.
+ * Creates a standard lab client for a cluster on machines. It enters them through kernel namespaces rather than the SSH
+ * that Medic and operators use. Throws the same errors as `connectLab`.
  */
 export function connectMachines(folder: string): Lab {
   const dir = resolve(folder);
@@ -82,7 +82,11 @@ const SHOWN = [
   ...['ExecMainStartTimestamp', 'ExecMainExitTimestamp', 'ExecMainCode', 'ExecMainStatus'],
 ].join();
 
-/** @throws MedicError `MEDIC_LAB_FAILED` when its machine is off or its unit never ran */
+/**
+ * Builds a node's report from its systemd unit.
+ *
+ * @throws MedicError `MEDIC_LAB_FAILED` if the machine is off or the unit has never run.
+ */
 async function reportOn(dir: string, node: NodePlan): Promise<NodeReport> {
   const { unit } = deploymentOf(node);
   const shown = await inside(dir, node.name, ['env', 'TZ=UTC', 'systemctl', 'show', unit, '-p', SHOWN]);

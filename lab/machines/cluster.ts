@@ -5,27 +5,31 @@ import { ENGINE, startLine } from '../labd/start-line.js';
 import type { LabShape, NodePlan } from '../labd/topology.js';
 import type { MachinePlan } from './machine.js';
 
-/** What a cluster on machines is made of. */
+/** Specification of a cluster on machines. */
 export interface ClusterWish {
   readonly profile: ProfileName;
   readonly shape: LabShape;
-  /** Of its clients. Absent: 100. */
+  /**
+   * Request rate of the cluster's clients.
+   *
+   * @default 100
+   */
   readonly requestsPerSecond?: number;
-  /** Absolute. Absent: the stand-in. */
+  /** Absolute path of a real PD binary. If omitted, the simulator is used. */
   readonly pdServer?: string;
-  /** Absolute. Absent: the stand-in. */
+  /** Absolute path of a real TiKV binary. If omitted, the simulator is used. */
   readonly tikvServer?: string;
 }
 
-/** A node, where TiUP would have put it. */
+/** A node's unit and paths, following TiUP's layout. */
 export interface Deployment {
-  /** Of systemd: `tikv-20160`. */
+  /** The systemd unit name, such as `tikv-20160`. */
   readonly unit: string;
   /** `/tidb-deploy/tikv-20160` */
   readonly folder: string;
   /** `/tidb-deploy/tikv-20160/log/tikv.log` */
   readonly logFile: string;
-  /** Further options of its start line, one a line; read at each start. */
+  /** File of extra command-line options, one per line. It is read at each start. */
   readonly optionsFile: string;
 }
 
@@ -40,7 +44,7 @@ export function deploymentOf({ role }: Pick<NodePlan, 'role'>): Deployment {
 
 const kindOf = (role: NodePlan['role']): 'pd' | 'tikv' => (role === 'pd' ? 'pd' : 'tikv');
 
-/** The nodes of a cluster, each on a machine that is called as it is; `prefix`: of the lab's network. */
+/** Plans a cluster's nodes, each on a machine of the same name. `prefix` is the lab's network prefix. */
 export function planCluster({ prefix, shape }: { readonly prefix: string; readonly shape: LabShape }): NodePlan[] {
   const place = (role: NodePlan['role'], index: number) => ({
     name: `${kindOf(role)}-${index}`,
@@ -65,7 +69,7 @@ export function planCluster({ prefix, shape }: { readonly prefix: string; readon
   ];
 }
 
-/** The machines of a cluster, and one for its clients. */
+/** Plans a cluster's machines, plus one for its clients. */
 export const machinesFor = (nodes: readonly NodePlan[], prefix: string, wish: ClusterWish): readonly MachinePlan[] => [
   ...nodes.map((node) => ({
     name: node.name,
@@ -75,7 +79,7 @@ export const machinesFor = (nodes: readonly NodePlan[], prefix: string, wish: Cl
   clientsMachine(nodes, prefix, wish),
 ];
 
-/** Where the clients of the cluster tell how they are served. */
+/** Returns the URL at which the cluster's clients report their results. */
 export const clientsUrl = (prefix: string): string => `http://${prefix}.10:${CLIENTS_PORT}`;
 const CLIENTS_PORT = 9180;
 
@@ -99,10 +103,10 @@ function clientsMachine(
   };
 }
 
-/** Where the stand-in lies in a machine. */
+/** Location of the simulator inside a machine. */
 const MEDIC = '/opt/medic';
 
-/** Of a stand-in store: it fills in no time, and nothing else of this machine does. */
+/** Data volume of a simulated store. It can be filled quickly without affecting the rest of this machine. */
 const VOLUME = { there: '/tidb-data', mib: 256 } as const;
 
 function deployed(
@@ -135,14 +139,17 @@ function deployed(
   };
 }
 
-/** What of this package the stand-in needs. */
+/** Returns the parts of this package that the simulator needs. */
 const standIn = (): NonNullable<MachinePlan['sees']> =>
   ['dist', 'lab', 'node_modules', 'package.json'].map((part) => ({
     here: join(packageRoot(), part),
     there: `${MEDIC}/${part}`,
   }));
 
-/** The program behind the name is Node.js itself: `ps` shows what it would show of a TiKV. */
+/**
+ * Returns the simulator's arguments. Node.js is mounted under the server's binary name, so `ps` shows what it would for
+ * a real TiKV.
+ */
 const standInWords = (node: NodePlan, nodes: readonly NodePlan[], { profile, shape }: ClusterWish): string[] => [
   ...startLine({
     ...{ node, nodes, profile, shape },
@@ -177,15 +184,17 @@ function realWords(node: NodePlan, nodes: readonly NodePlan[]): string[] {
   ];
 }
 
-/** A machine has fewer open files than a TiKV wants, which ends at once if it is not told. */
+/**
+ * A machine's open-file limit is lower than TiKV expects, so TiKV exits at start-up unless configured for fewer files.
+ */
 const CONFIGURATION = {
   pd: '',
   tikv: '[rocksdb]\nmax-open-files = 4096\n[raftdb]\nmax-open-files = 4096\n[storage]\nreserve-space = "0"\n',
 } as const;
 
 /**
- * The stand-in ends when its standard input does, so it gets a pipe that stays open; nobody writes to it. What it says on its output
- * is its log.
+ * Returns a node's start script. The simulator exits when stdin closes, so it gets an unused pipe that stays open. Its
+ * standard output is its log.
  */
 const script = ({ kind, folder, words }: { kind: string; folder: string; words: readonly string[] }): string =>
   `#!/bin/bash
@@ -201,16 +210,16 @@ const foldersOf = (node: NodePlan): string => {
   return [...folders, `p ${folder}/run/input 0600 tidb tidb -`, ''].join('\n');
 };
 
-/** TiUP's own wait before a restart; `fast` has a fifth of all times. */
+/** TiUP's restart delay. The `fast` profile runs all timings at 20%. */
 const RESTART_S = { real: 15, fast: 3 } as const;
 
-/** Hosts have processors of their own. Here a node comes before logins, and before machines that boot beside it. */
+/** Real hosts have their own CPUs. Here, nodes take priority over logins and over other machines that are booting. */
 const NICE = -10;
 
 interface Unit {
   readonly what: string;
   readonly start: string;
-  /** Absent: times are those of a real cluster. */
+  /** If omitted, real cluster timings apply. */
   readonly profile?: ProfileName;
 }
 

@@ -2,8 +2,8 @@ import { existsSync, readdirSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 /**
- * Trees of control groups in which a systemd files its processes: one of version 2, or one of version 1, which may stand beside
- * one of version 2.
+ * The cgroup hierarchies in which systemd tracks processes. This is either a v2 hierarchy, or a v1 hierarchy with an
+ * optional v2 one beside it.
  */
 const TREES = ['/sys/fs/cgroup/systemd', '/sys/fs/cgroup/unified', '/sys/fs/cgroup'].filter((tree) =>
   existsSync(join(tree, 'cgroup.procs')),
@@ -11,12 +11,12 @@ const TREES = ['/sys/fs/cgroup/systemd', '/sys/fs/cgroup/unified', '/sys/fs/cgro
 
 const PREFIX = 'medic-';
 
-/** A systemd on this machine gives each of them a scope by itself. */
+/** Checks whether this machine runs systemd, which automatically gives each lab machine its own scope. */
 const isBootedBySystemd = (): boolean => existsSync('/run/systemd/system');
 
 /**
- * The command line that starts a machine in a control group of its own. In a shared one the systemds of two machines would
- * take each other's units for theirs.
+ * Returns the command line that starts a machine in its own cgroup. In a shared cgroup, two machines' systemd instances
+ * would claim each other's units.
  */
 export function ownGroup(name: string, command: readonly [string, ...string[]]): readonly [string, ...string[]] {
   if (isBootedBySystemd()) return command;
@@ -26,16 +26,16 @@ export function ownGroup(name: string, command: readonly [string, ...string[]]):
   return ['/bin/sh', '-c', [...enter, 'exec "$0" "$@"'].join('\n'), ...command, '--keep-unit'];
 }
 
-/** Where a machine may have been given a share of the processors. */
+/** Hierarchies in which a machine may have been given a CPU limit. */
 const SHARES = ['/sys/fs/cgroup/cpu'].filter((tree) => existsSync(join(tree, 'cgroup.procs')));
 
-/** Removes the groups of a lab, whose processes have ended or are about to. */
+/** Removes a lab's cgroups, whose processes have exited or are about to. */
 export async function removeGroups(tag: string): Promise<void> {
   for (const tree of [...TREES, ...SHARES])
     for (const name of readdirSync(tree)) if (name.startsWith(`${PREFIX}${tag}-`)) await removeGroup(join(tree, name));
 }
 
-/** Groups hold files that cannot be removed, and need not be. */
+/** Removes a cgroup and its children. The control files inside cannot be deleted and do not need to be. */
 async function removeGroup(group: string): Promise<void> {
   for (const entry of readdirSync(group, { withFileTypes: true }))
     if (entry.isDirectory()) await removeGroup(join(group, entry.name));
@@ -44,7 +44,7 @@ async function removeGroup(group: string): Promise<void> {
 
 const EMPTY_WITHIN_MS = 10_000;
 
-/** A process that was killed stays in its group for a moment. */
+/** Retries the removal, because a killed process stays in its cgroup for a moment. */
 async function removeOnceEmpty(group: string): Promise<void> {
   for (const until = performance.now() + EMPTY_WITHIN_MS; ; ) {
     try {

@@ -6,11 +6,11 @@ import { markedEnv } from './leftovers.js';
 import { initOf } from './processes.js';
 import { SYSTEM_ENV, system } from './system.js';
 
-/** Runs a program in a machine as its root. */
+/** Runs a program as root inside a machine. */
 export const inside = (dir: string, name: string, command: readonly string[]): Promise<string> =>
   run([...enter(dir, name), ...command]);
 
-/** Shells in the machines of a lab, and beside them. */
+/** Returns shell access to a lab's machines and the underlying machine. */
 export function hostsOf(dir: string): LabHosts {
   const shell = (name: string | null, script: string) => [
     ...(name === null ? [] : enter(dir, name)),
@@ -31,7 +31,10 @@ function enter(dir: string, name: string): readonly string[] {
   return ['nsenter', '-t', String(init), '-m', '-u', '-i', '-n', '-p', '--'];
 }
 
-/** A shell that waits without a child of its own, and bears the mark by which a lab ends all that is its. */
+/**
+ * Runs a command after a delay. The waiting shell has no child process, and it carries the lab's marker so that
+ * teardown kills it.
+ */
 function runLater(dir: string, command: readonly string[], seconds: number): ProcessIdentity {
   const wait = `exec 3<> <(:); read -r -t ${seconds} -u 3; exec "$@"`;
   const child = spawn('bash', ['-c', wait, 'bash', ...command], {

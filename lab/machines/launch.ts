@@ -16,19 +16,19 @@ import { requireMachines } from './system.js';
 export interface LaunchMachinesOptions {
   readonly dir: string;
   readonly wish: ClusterWish;
-  /** `pipe`: the machines end with this process. `none`: they stay until `endMachines`. */
+  /** `pipe` ties the machines to this process. `none` leaves them running until `endMachines` is called. */
   readonly leash: 'pipe' | 'none';
-  /** Hears of what takes long. */
+  /** Receives progress messages for slow steps. */
   readonly tell: (what: string) => void;
 }
 
 const READY_MS = 120_000;
 
 /**
- * Starts a new cluster on machines; what an earlier one in this folder had written is removed.
+ * Starts a new cluster on machines, deleting the data of any earlier cluster in the directory.
  *
- * @returns when the machines answer; the cluster need not be healthy yet
- * @throws MedicError `MEDIC_LAB_NO_MACHINES`, `MEDIC_LAB_RUNNING`, `MEDIC_LAB_FAILED`
+ * @returns The lab, once the machines respond. The cluster may not be healthy yet.
+ * @throws MedicError `MEDIC_LAB_NO_MACHINES`, `MEDIC_LAB_RUNNING` or `MEDIC_LAB_FAILED`.
  */
 export async function launchMachines({ dir: folder, wish, leash, tell }: LaunchMachinesOptions): Promise<Lab> {
   const dir = resolve(folder);
@@ -45,7 +45,7 @@ export async function launchMachines({ dir: folder, wish, leash, tell }: LaunchM
   const args = [compiledFile('lab/machines/main.ts'), '--dir', dir, '--wish', JSON.stringify(wish)];
   const child = spawn(process.execPath, [...args, ...(leash === 'none' ? ['--detach'] : [])], {
     stdio: [leash === 'pipe' ? 'pipe' : 'ignore', output, output],
-    // A Ctrl-C on the terminal is for whoever started it, who then ends it in order.
+    // Ctrl-C in the terminal must reach only the parent, which then shuts the machines down cleanly.
     detached: true,
   });
   closeSync(output);
@@ -65,8 +65,8 @@ const END = 'Use them, or end them with `./medic lab down --machines`.';
 const END_MS = 40_000;
 
 /**
- * Ends the machines of a folder, whoever started them, and removes whatever a killed process left of them. `atOnce`: without a
- * shutdown, where nobody will read what they wrote.
+ * Stops a directory's machines, whichever process started them, and removes any leftovers from a killed process.
+ * `atOnce` skips the clean shutdown, for when their data is no longer needed.
  */
 export async function endMachines(folder: string, { atOnce = false } = {}): Promise<'ended' | 'not-running'> {
   const dir = resolve(folder);

@@ -4,28 +4,31 @@ import { removeGroups } from './control-groups.js';
 import { unmountBelow } from './mounts.js';
 import { removeBridge, tagOf } from './network.js';
 
-/** Stands in the environment of every process that holds a machine of this lab: its nspawn, and its init. */
+/**
+ * Returns the environment entry that marks every process that keeps a lab machine running, namely its nspawn and its
+ * init.
+ */
 export const markOf = (dir: string): string => `${MARK}=${dir}`;
 const MARK = 'MEDIC_MACHINES_OF';
 
-/** The same, to start a process with. */
+/** Returns the same marker as an environment object for spawning a process. */
 export const markedEnv = (dir: string): Readonly<Record<string, string>> => ({ [MARK]: dir });
 
-/** Stands there as well, in that of an init: the name of its machine. */
+/** Additional environment variable that holds the machine's name in each init process. */
 export const NAME_MARK = 'MEDIC_MACHINE';
 
 const GONE_MS = 10_000;
 
 /**
- * Ends and removes whatever is left of the machines of a lab on this machine: processes, mounts, bridge, rules and control groups.
- * What they had written stays. Nothing of it needs a record, so it works after any end.
+ * Removes any processes, mounts, bridge, firewall rules and cgroups left by a lab's machines, but keeps their files. It
+ * needs no saved state, so it works after any kind of exit.
  *
- * @returns whether a machine still ran
+ * @returns Whether any machine was still running.
  */
 export async function removeLeftovers(dir: string): Promise<boolean> {
   const until = performance.now() + GONE_MS;
   let found = false;
-  // With the init of a machine the kernel ends all its processes.
+  // When a machine's init dies, the kernel kills all of its processes.
   for (let left = holders(dir); left.length > 0 && performance.now() < until; left = holders(dir)) {
     found = true;
     for (const pid of left) kill(pid);
@@ -45,7 +48,7 @@ function holders(dir: string): readonly number[] {
     .map(Number);
 }
 
-/** Empty also for a process that has ended. */
+/** Returns a process's environment, or an empty list if it cannot be read or the process has exited. */
 function environmentOf(pid: string): readonly string[] {
   try {
     return readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0');

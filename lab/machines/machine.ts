@@ -8,16 +8,16 @@ import { markedEnv, markOf, NAME_MARK } from './leftovers.js';
 import { type LabNetwork, tagOf } from './network.js';
 import { SYSTEM_ENV, system } from './system.js';
 
-/** One machine as it is to be: a Debian with systemd, sshd, journald, sudo and a network stack of its own. */
+/** Specification of one Debian machine with systemd, sshd, journald, sudo and its own network stack. */
 export interface MachinePlan {
-  /** Its host name. */
+  /** The machine's host name. */
   readonly name: string;
   readonly address: string;
-  /** Files and folders of this machine that it sees, and cannot change. */
+  /** Files and directories of the underlying machine to bind-mount read-only. */
   readonly sees?: readonly { readonly here: string; readonly there: string }[];
-  /** A small file system of its own, in memory, for this folder. */
+  /** A small in-memory file system mounted at the given directory. */
   readonly volume?: { readonly there: string; readonly mib: number };
-  /** What is written to it before it starts. */
+  /** Files to write to the machine before it starts. */
   readonly files?: readonly MachineFile[];
 }
 
@@ -25,7 +25,7 @@ export type MachineFile =
   | { readonly path: string; readonly text: string; readonly mode?: number }
   | { readonly path: string; readonly linkTo: string };
 
-/** What all machines of a lab share. */
+/** Resources shared by all machines in a lab. */
 export interface Grounds {
   readonly dir: string;
   /** See `provideRootFs`. */
@@ -33,10 +33,13 @@ export interface Grounds {
   readonly network: LabNetwork;
 }
 
-/** Where a machine's file system is seen from here while it runs. */
+/** Returns the path of a running machine's file system on the underlying machine. */
 export const rootOf = (dir: string, name: string): string => join(dir, 'machines', name, 'root');
 
-/** Names and paths of overlayfs stand in one option, in which commas and colons part them: hence folders seen from `cwd`. */
+/**
+ * Mounts a machine's overlay file system and writes its files. The layer paths are relative to `cwd`, because overlayfs
+ * treats commas and colons in its options as separators.
+ */
 export async function furnish({ name, address, files = [] }: MachinePlan, { dir, rootFs }: Grounds): Promise<void> {
   const folder = join(dir, 'machines', name);
   for (const part of ['root', 'changes', 'work']) mkdirSync(join(folder, part), { recursive: true });
@@ -47,7 +50,7 @@ export async function furnish({ name, address, files = [] }: MachinePlan, { dir,
   for (const file of [...ownFiles(name, address), ...files]) put(rootOf(dir, name), file);
 }
 
-/** Masked: they would take time at each start, and change nothing. */
+/** Units to mask, because they slow down every boot and have no effect here. */
 const NOT_NEEDED = [
   'dev-hugepages.mount',
   ...['tmpfiles-setup-dev', 'sysusers', 'update-utmp', 'update-utmp-runlevel', 'network-generator', 'remount-fs'].map(
@@ -74,19 +77,19 @@ function put(root: string, file: MachineFile): void {
   chmodSync(place, file.mode ?? 0o644);
 }
 
-/** A machine that was switched on. */
+/** A machine that has been powered on. */
 export interface Machine {
   readonly name: string;
-  /** Its sshd answers. */
+  /** Resolves when the machine's sshd responds. */
   readonly ready: Promise<void>;
-  /** An orderly shutdown; what takes too long for that is left to `removeLeftovers`. */
+  /** Shuts the machine down cleanly. If that takes too long, the rest is left to `removeLeftovers`. */
   end(): Promise<void>;
 }
 
 const READY_MS = 60_000;
 const END_MS = 25_000;
 
-/** Switches on a machine that was furnished. */
+/** Powers on a machine whose file system has been prepared. */
 export function switchOn({ name, address, sees = [], volume }: MachinePlan, { dir, network }: Grounds): Machine {
   const console = join(dir, 'logs', `${name}.console`);
   const log = openSync(console, 'w', 0o600);
@@ -138,7 +141,7 @@ async function answers({ name, address, child, console }: Awaited): Promise<void
   }
 }
 
-/** Whether an sshd says its first words. */
+/** Checks whether sshd sends its banner. */
 const greets = (host: string): Promise<boolean> =>
   new Promise((resolve) => {
     const socket = connect({ host, port: 22, timeout: 1_000 });

@@ -9,19 +9,19 @@ import { provideRootFs } from './root-fs.js';
 import { requireMachines } from './system.js';
 
 export interface MachinesOptions {
-  /** Absolute. Holds their changes, which stay, and the keys to them. */
+  /** Absolute path of the directory that stores the machines' persistent changes and SSH keys. */
   readonly dir: string;
   readonly network: LabNetwork;
   readonly machines: readonly MachinePlan[];
-  /** Hears of what takes long. */
+  /** Receives progress messages for slow steps. */
   readonly tell: (what: string) => void;
 }
 
 /**
- * Starts machines; what earlier ones of this folder left is removed first.
+ * Starts machines after removing leftovers from earlier ones in the directory.
  *
- * @returns what ends them and leaves nothing of them but their files
- * @throws MedicError `MEDIC_LAB_NO_MACHINES`, `MEDIC_LAB_FAILED`; then nothing is left either
+ * @returns A function that stops the machines and removes everything but their files.
+ * @throws MedicError `MEDIC_LAB_NO_MACHINES` or `MEDIC_LAB_FAILED`, after the same clean-up.
  */
 export async function startMachines({ dir, network, machines, tell }: MachinesOptions): Promise<() => Promise<void>> {
   requireMachines();
@@ -39,7 +39,7 @@ export async function startMachines({ dir, network, machines, tell }: MachinesOp
     for (const { files = [], ...machine } of machines) {
       const plan = { ...machine, files: [...access, ...files] };
       await furnish(plan, { dir, rootFs, network });
-      // All at once are up no sooner, and keep whatever else runs here from the processors.
+      // Booting all machines at once is no faster, and it starves other processes of CPU.
       await started.at(-availableParallelism())?.ready;
       started.push(switchOn(plan, { dir, rootFs, network }));
     }

@@ -10,8 +10,10 @@ import { planNetwork } from './network.js';
 import { readRecord, writeRecord } from './record.js';
 
 /**
- * The keeper of a cluster on machines: starts them, and ends them when it is asked to or, without `--detach`, when the pipe to its
- * parent closes. `main.js --dir LAB --wish JSON [--detach]`, by `launchMachines` alone.
+ * Supervises a cluster on machines. It starts them and stops them on request or, without `--detach`, when the pipe to
+ * its parent closes. Only `launchMachines` runs it.
+ *
+ *     main.js --dir LAB --wish JSON [--detach]
  */
 async function main(): Promise<void> {
   const { dir, wish, detach } = parseArgs({

@@ -6,7 +6,9 @@ import type { NodePlan } from '../labd/topology.js';
 import { sharingConfigOf } from './access.js';
 import { clientsUrl, deploymentOf } from './cluster.js';
 
-/** The medic.yaml with which Medic cares for a lab of machines, as a user's would be for hosts of his. */
+/**
+ * Returns the path of the medic.yaml for a lab of machines. It is written as a user would write it for their own hosts.
+ */
 export const medicYamlOf = (dir: string): string => join(dir, 'medic.yaml');
 
 export function writeMedicYaml(dir: string, nodes: readonly NodePlan[], prefix: string): void {

@@ -4,24 +4,27 @@ import { networkInterfaces } from 'node:os';
 import { MedicError } from '../../src/domain/errors.js';
 import { system } from './system.js';
 
-/** A network of their own for the machines of one lab: they reach each other and this machine, nothing else. */
+/** A private network for one lab's machines. They can reach only each other and the underlying machine. */
 export interface LabNetwork {
-  /** The bridge on this machine. */
+  /** Name of the bridge on the underlying machine. */
   readonly bridge: string;
-  /** `10.213.7`: what all addresses begin with. */
+  /** Prefix of all addresses, such as `10.213.7`. */
   readonly prefix: string;
 }
 
-/** Twelve letters that tell one lab from another on this machine: names of interfaces have 15 at most. */
+/**
+ * Returns a six-character tag that distinguishes labs on this machine. It is short because interface names are limited
+ * to 15 characters.
+ */
 export const tagOf = (dir: string): string => createHash('sha256').update(dir).digest('hex').slice(0, 6);
 
 const bridgeOf = (dir: string): string => `medic-${tagOf(dir)}`;
 
 /**
- * A network that no interface of this machine is in.
+ * Chooses a network that no interface on this machine uses.
  *
- * @param wanted - the prefix that the machines of this lab had before: their data names their addresses
- * @throws MedicError `MEDIC_LAB_FAILED` when that one is taken by now
+ * @param wanted - The lab's previous prefix, which must be reused because the machines' data contains their addresses.
+ * @throws MedicError `MEDIC_LAB_FAILED` if that prefix is now in use.
  */
 export function planNetwork(dir: string, wanted?: string): LabNetwork {
   const running = Object.values(networkInterfaces()).flatMap((ones = []) => ones.map(({ address }) => address));
@@ -37,7 +40,10 @@ export function planNetwork(dir: string, wanted?: string): LabNetwork {
 
 const ROUTES = '/proc/net/route';
 
-/** Node lists no bridge whose machines were killed, but its route would still take the packets. */
+/**
+ * Returns the route destinations of all other interfaces. Node does not list a bridge whose machines were killed, but
+ * its route would still capture packets.
+ */
 function routedBeside(bridge: string): readonly string[] {
   const table = existsSync(ROUTES) ? readFileSync(ROUTES, 'utf8') : '';
   return [...table.matchAll(/^(\S+)\t([0-9A-F]{8})\t/gm)].flatMap(([, link, destination = '']) =>
@@ -45,7 +51,7 @@ function routedBeside(bridge: string): readonly string[] {
   );
 }
 
-/** Where bridges are filtered as routes are, Docker's rules would keep the machines apart. */
+/** If bridged traffic passes through iptables, Docker's rules would block traffic between the machines. */
 const FILTERED = '/proc/sys/net/bridge/bridge-nf-call-iptables';
 const isFiltered = (): boolean => existsSync(FILTERED) && readFileSync(FILTERED, 'utf8').trim() === '1';
 
@@ -58,13 +64,13 @@ export async function addBridge({ bridge, prefix }: LabNetwork): Promise<void> {
   if (isFiltered()) await system('iptables', ['--wait', '-I', ...rule(bridge)]);
 }
 
-/** Removes the bridge of a lab and its rules; nothing happens when there are none. */
+/** Removes a lab's bridge and its firewall rules, if they exist. */
 export async function removeBridge(dir: string): Promise<void> {
   const bridge = bridgeOf(dir);
   while (await succeeds('iptables', ['--wait', '-C', ...rule(bridge)]))
     await system('iptables', ['--wait', '-D', ...rule(bridge)]);
   if (!existsSync(`/sys/class/net/${bridge}`)) return;
-  // The kernel takes its time over the links of machines that were killed, and the next ones need their names.
+  // The kernel is slow to remove the links of killed machines, and the next machines need those names.
   for (const link of readdirSync(`/sys/class/net/${bridge}/brif`)) await succeeds('ip', ['link', 'delete', link]);
   await system('ip', ['link', 'delete', bridge]);
 }

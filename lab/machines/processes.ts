@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { markOf, NAME_MARK } from './leftovers.js';
 
-/** The init of a running machine, as this machine counts processes; `undefined`: it is off. */
+/** Returns the PID of a machine's init as seen from the underlying machine, or `undefined` if the machine is off. */
 export function initOf(dir: string, name: string): number | undefined {
   const marks = [markOf(dir), `${NAME_MARK}=${name}`];
   return everyPid().find((pid) => {
@@ -10,7 +10,7 @@ export function initOf(dir: string, name: string): number | undefined {
   });
 }
 
-/** The pid here of a process that a machine, known by its init, calls by another one. */
+/** Translates a PID inside a machine, identified by its init, to the PID on the underlying machine. */
 export function outerPidOf(init: number, inner: number): number | undefined {
   const space = spaceOf(init);
   return everyPid().find((pid) => innerPidOf(pid) === inner && spaceOf(pid) === space);
@@ -21,7 +21,7 @@ const everyPid = (): readonly number[] =>
     .filter((name) => /^\d+$/.test(name))
     .map(Number);
 
-/** `NSpid:	4711	1`: outermost first. */
+/** Returns the innermost PID from a line such as `NSpid: 4711 1`, which lists the outermost first. */
 const innerPidOf = (pid: number): number => Number(/^NSpid:.*\s(\d+)$/m.exec(read(`/proc/${pid}/status`))?.[1]);
 
 function spaceOf(pid: number): string | undefined {
@@ -32,7 +32,7 @@ function spaceOf(pid: number): string | undefined {
   }
 }
 
-/** Empty also for a process that has ended. */
+/** Returns a file's contents, or an empty string if it cannot be read or the process has exited. */
 function read(file: string): string {
   try {
     return readFileSync(file, 'utf8');

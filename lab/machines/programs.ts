@@ -10,15 +10,16 @@ export interface MachinesWish extends Programs {
   readonly stores: number;
   readonly shape?: Readonly<Record<string, number>>;
   readonly profile: ProfileName;
-  /** Of the programs of TiUP, by component; absent: the newest. */
+  /** Acceptable TiUP versions by component. If omitted, the newest is used. */
   readonly versions?: Readonly<Record<string, readonly string[]>>;
 }
 
 /**
- * What is to run on the machines: the programs that are named, else those that TiUP has installed here, else the stand-in.
- * Real programs keep the times of a real cluster.
+ * Chooses the binaries to run on the machines. Prefers explicitly named binaries, then those installed by TiUP, then
+ * the simulator. Real binaries use real cluster timings.
  *
- * @throws MedicError `MEDIC_USAGE` for a program that cannot run, for a real TiKV without a real PD, and for a version that TiUP lacks
+ * @throws MedicError `MEDIC_USAGE` if a binary is not executable, a real TiKV is given without a real PD, or TiUP lacks
+ *   the requested version.
  */
 export function wishFor({ stores, shape, profile, versions, ...named }: MachinesWish): ClusterWish {
   const isNamed = named.pdServer !== undefined || named.tikvServer !== undefined;
@@ -33,11 +34,11 @@ export function wishFor({ stores, shape, profile, versions, ...named }: Machines
 
 type Programs = Pick<ClusterWish, 'pdServer' | 'tikvServer'>;
 
-/** `PD real, TiKV stand-in` */
+/** Describes the binaries in use, such as `PD real, TiKV stand-in`. */
 export const programWords = ({ pdServer, tikvServer }: Programs): string =>
   pdServer ? `PD real, TiKV ${tikvServer ? 'real' : 'stand-in'}` : 'stand-in';
 
-/** With their whole paths. Throws as `wishFor` does. */
+/** Validates the named binaries and returns their absolute paths. Throws the same errors as `wishFor`. */
 export function namedPrograms({ pdServer, tikvServer }: Programs): Programs {
   if (!pdServer)
     throw new MedicError(
@@ -60,20 +61,20 @@ function isProgram(file: string): boolean {
   }
 }
 
-/** Those that TiUP keeps for this user; none unless both are there. */
+/** Returns the current user's TiUP binaries, or none unless both PD and TiKV are installed. */
 function programsOfTiup(versions: MachinesWish['versions']): Programs {
   const [pdServer, tikvServer] = [ofTiup('pd', versions?.pd), ofTiup('tikv', versions?.tikv)];
   return pdServer && tikvServer ? { pdServer, tikvServer } : {};
 }
 
-/** The newest one, or the newest of those that are wanted. */
+/** Returns the path of a component's newest installed version, restricted to `wanted` if given. */
 function ofTiup(component: 'pd' | 'tikv', wanted?: readonly string[]): string | undefined {
   const folder = join(process.env.TIUP_HOME || join(homedir(), '.tiup'), 'components', component);
   const file = (version: string) => join(folder, version, `${component}-server`);
   const here = versionsIn(folder)
     .sort((a, b) => b.localeCompare(a, 'en', { numeric: true }))
     .filter((version) => isProgram(file(version)));
-  // PD says `v7.5.1`, a store `7.5.1`.
+  // PD reports `v7.5.1`, whereas a store reports `7.5.1`.
   const isWanted = (version: string) => wanted?.some((one) => `v${one.replace(/^v/, '')}` === version) ?? true;
   const found = here.find(isWanted);
   if (found === undefined && here.length > 0) {

@@ -4,20 +4,20 @@ import { readJson, writeWhole } from '../labd/files.js';
 import { isAlive, type ProcessIdentity } from '../labd/process-look.js';
 import type { ClusterWish } from './cluster.js';
 
-/** `<lab>/machines.json`: what makes a folder a lab of machines that Medic made. */
+/** Contents of `<lab>/machines.json`, which marks a directory as a Medic lab of machines. */
 export interface MachinesRecord extends ClusterWish {
   readonly kind: 'medic-machines';
   readonly version: 1;
   readonly labId: string;
   /** See `LabNetwork`. */
   readonly prefix: string;
-  /** The process that ends the machines when it ends. */
+  /** The supervising process, which stops the machines when it exits. */
   readonly keeper: ProcessIdentity;
 }
 
 const fileOf = (dir: string): string => join(dir, 'machines.json');
 
-/** `undefined`: the folder holds no lab of machines. */
+/** Reads a directory's record. Returns `undefined` if it contains no lab of machines. */
 export function readRecord(dir: string): MachinesRecord | undefined {
   const found = readJson(fileOf(dir)) as Partial<MachinesRecord> | undefined;
   return found?.kind === 'medic-machines' && found.version === 1 ? (found as MachinesRecord) : undefined;
@@ -26,7 +26,11 @@ export function readRecord(dir: string): MachinesRecord | undefined {
 export const writeRecord = (dir: string, record: MachinesRecord): void =>
   writeWhole({ file: fileOf(dir), text: `${JSON.stringify(record, null, 2)}\n`, mode: 0o600 });
 
-/** @throws MedicError `MEDIC_LAB_NOT_RUNNING` */
+/**
+ * Returns the record of a running lab of machines.
+ *
+ * @throws MedicError `MEDIC_LAB_NOT_RUNNING`
+ */
 export function needRunning(dir: string): MachinesRecord {
   const record = readRecord(dir);
   if (record && isAlive(record.keeper)) return record;

@@ -4,16 +4,24 @@ import { MedicError } from '../../src/domain/errors.js';
 import { removeTree } from './mounts.js';
 import { system } from './system.js';
 
-/** Another name for another content: machines keep their changes against exactly one root file system. */
+/**
+ * Change this name whenever the contents change, because each machine's overlay is tied to one exact root file system.
+ */
 const NAME = 'debian-bookworm-4';
 
-/** Beside Debian's smallest system: what hosts of a cluster have, what Medic and Ansible work with, and the libraries of Node.js. */
+/**
+ * Packages added to minimal Debian. They cover typical cluster hosts, the tools that Medic and Ansible use, and the
+ * libraries that Node.js needs.
+ */
 const PACKAGES = [
   ...['systemd', 'systemd-sysv', 'dbus', 'openssh-server', 'sudo', 'tcsh', 'zsh'],
   ...['iproute2', 'iptables', 'nftables', 'procps', 'curl', 'python3', 'libstdc++6', 'libatomic1'],
 ];
 
-/** What each machine needs only once, and what would wait for a network or a screen that no machine has. */
+/**
+ * Script that performs one-time setup and masks units that would wait for a network or a console that the machines
+ * lack.
+ */
 const SETTLE = `set -e
 for user in tidb medic; do useradd --create-home --shell /bin/bash $user; done
 usermod --append --groups systemd-journal medic
@@ -26,10 +34,10 @@ systemctl mask apt-daily.timer apt-daily-upgrade.timer dpkg-db-backup.timer e2sc
 systemctl enable systemd-networkd.service ssh.service`;
 
 /**
- * The root file system that all machines share, read-only. It is made once, which takes some minutes, and kept in the
- * user's cache. `MEDIC_DEBIAN_MIRROR`: where Debian is taken from.
+ * Returns the read-only root file system shared by all machines. The first call builds it, which takes several minutes,
+ * and stores it in the user's cache. `MEDIC_DEBIAN_MIRROR` selects the Debian mirror.
  *
- * @param tell - hears that it is being made
+ * @param tell - Receives a message when a build starts.
  */
 export async function provideRootFs(tell: (what: string) => void): Promise<string> {
   const cache = cacheFolder();
@@ -48,7 +56,7 @@ export async function provideRootFs(tell: (what: string) => void): Promise<strin
   return place;
 }
 
-/** Whether machines can start without making it first. */
+/** Checks whether the root file system has already been built. */
 export const hasRootFs = (): boolean => existsSync(join(cacheFolder(), NAME));
 
 async function build(root: string): Promise<void> {
@@ -65,7 +73,7 @@ async function build(root: string): Promise<void> {
   await system('chroot', [root, '/bin/sh', '-c', SETTLE]);
 }
 
-/** What a killed process had begun: drafts are named after their makers. */
+/** Removes partial builds left by killed processes. Each build directory is named after its builder's PID. */
 async function removeAbandoned(cache: string): Promise<void> {
   for (const name of readdirSync(cache)) {
     const [, pid] = /\.(\d+)$/.exec(name) ?? [];

@@ -3,16 +3,16 @@ import { delimiter, join } from 'node:path';
 import { execa } from 'execa';
 import { MedicError } from '../../src/domain/errors.js';
 
-/** Where programs for root lie, which the PATH of a user may lack. */
+/** Adds the directories of system binaries, which a user's PATH may lack. */
 const PATH = [process.env.PATH ?? '', '/usr/local/sbin', '/usr/sbin', '/sbin', '/usr/bin', '/bin'].join(delimiter);
 
 export const SYSTEM_ENV = { PATH, LANG: 'C.UTF-8', HOME: process.env.HOME ?? '/root' } as const;
 
 /**
- * Runs a program of this machine to its end.
+ * Runs a program on this machine and waits for it to exit.
  *
- * @returns its standard output
- * @throws MedicError `MEDIC_LAB_FAILED` with its own last words
+ * @returns The program's standard output.
+ * @throws MedicError `MEDIC_LAB_FAILED` with the last lines of output if it fails.
  */
 export async function system(program: string, args: readonly string[], cwd = '/'): Promise<string> {
   const ended = await execa(program, args, { cwd, env: SYSTEM_ENV, extendEnv: false, reject: false, stdin: 'ignore' });
@@ -21,7 +21,7 @@ export async function system(program: string, args: readonly string[], cwd = '/'
   throw new MedicError('MEDIC_LAB_FAILED', `\`${[program, ...args].join(' ').slice(0, 200)}\` failed: ${words}`);
 }
 
-/** Programs that machines are made with, and Debian's packages that hold them. */
+/** Programs needed to create machines, and the Debian packages that provide them. */
 const PACKAGES = {
   'systemd-nspawn': 'systemd-container',
   debootstrap: 'debootstrap',
@@ -31,7 +31,7 @@ const PACKAGES = {
   'ssh-keygen': 'openssh-client',
 } as const;
 
-/** Why there can be no machines here, and what to do about it; `null`: there can. */
+/** Returns the reason why machines cannot run here and how to fix it, or `null` if they can. */
 export function whyNoMachines(): { readonly why: string; readonly next: string } | null {
   if (process.platform !== 'linux')
     return { why: 'machines need Linux', next: 'Leave `--machines` out: the lab of processes runs anywhere.' };
@@ -48,7 +48,11 @@ export function whyNoMachines(): { readonly why: string; readonly next: string }
   };
 }
 
-/** @throws MedicError `MEDIC_LAB_NO_MACHINES` */
+/**
+ * Checks that machines can run here.
+ *
+ * @throws MedicError `MEDIC_LAB_NO_MACHINES`
+ */
 export function requireMachines(): void {
   const obstacle = whyNoMachines();
   if (obstacle) throw new MedicError('MEDIC_LAB_NO_MACHINES', obstacle.why, obstacle.next);

@@ -3,7 +3,7 @@ import type { ProfileName } from '../../src/domain/profile.js';
 import { PROFILES, type Profile } from '../../subjects/tikv/profiles.js';
 import { type Member, type MemberUrls, membersOf } from './members.js';
 
-/** The start line of a member, understood. */
+/** A PD member's parsed command line. */
 export interface PdArgs {
   readonly self: Member;
   readonly members: readonly Member[];
@@ -11,7 +11,7 @@ export interface PdArgs {
   readonly profile: Profile;
 }
 
-/** What is wrong with a start line, and what would be right. */
+/** An invalid command line. The message states the problem and what is expected. */
 export class BadArgs extends Error {
   override readonly name = 'BadArgs';
 }
@@ -27,10 +27,10 @@ const OPTIONS = {
 } as const;
 
 /**
- * Reads `--name pd-0 --data-dir D --client-url U --peer-url U --initial-cluster pd-0=U,... --initial-clients pd-0=U,...
- * --profile fast|real`.
+ * Parses `--name pd-0 --data-dir D --client-url U --peer-url U --initial-cluster pd-0=U,... --initial-clients
+ * pd-0=U,... --profile fast|real`.
  *
- * @throws BadArgs for a missing or impossible value, TypeError for an unknown option
+ * @throws BadArgs for a missing or invalid value, or TypeError for an unknown option.
  */
 export function parsePdArgs(argv: readonly string[]): PdArgs {
   const { values } = parseArgs({ args: [...argv], options: OPTIONS });

@@ -1,4 +1,4 @@
-/** The release that this stand-in imitates, as the real one names itself. */
+/** Build information of the simulated PD release, as the real one reports it. */
 export const BUILD = {
   version: 'v8.5.5',
   gitHash: '9c9a8c8a25684b3516e11bc92922df99302c9c46',

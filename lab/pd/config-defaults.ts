@@ -1,7 +1,7 @@
 /**
- * What a PD of this release answers for settings that nobody touched (PD: `server/config`, `pkg/schedule/config`).
- * Booleans of the dynamic sections are text, durations are Go's. Left out are the settings that differ per member, per
- * cluster or per time table.
+ * Default settings as reported by this PD release (PD: `server/config`, `pkg/schedule/config`). Booleans in the dynamic
+ * sections are strings, and durations use Go's format. Settings that vary by member, cluster or timing profile are
+ * omitted.
  */
 export const SCHEDULE_DEFAULTS = {
   'max-snapshot-count': 64,
@@ -49,7 +49,7 @@ export const SCHEDULE_DEFAULTS = {
   'max-affinity-merge-region-size': 256,
 } as const;
 
-/** Section `replication`. */
+/** Defaults of the `replication` section. */
 export const REPLICATION_DEFAULTS = {
   'max-replicas': 3,
   'location-labels': '',
@@ -59,7 +59,7 @@ export const REPLICATION_DEFAULTS = {
   'isolation-level': '',
 } as const;
 
-/** Everything else. */
+/** Defaults of all remaining settings. */
 export const SERVER_DEFAULTS = {
   'force-new-cluster': false,
   'enable-grpc-gateway': true,

@@ -10,11 +10,14 @@ export interface Forwarding {
   readonly to: Member;
 }
 
-/** The way from a follower to the leader. */
+/** A follower's HTTP client for reaching the leader. */
 export interface Forwarder {
-  /** Passes a request on and its answer back. Hangs as long as a frozen leader does. */
+  /** Proxies a request to the leader and relays the response. Hangs for as long as the leader is frozen. */
   forward(forwarding: Forwarding): Promise<void>;
-  /** What a follower's `/config` needs of the leader's; null if the leader cannot be reached. */
+  /**
+   * Fetches the sections of the leader's config that a follower's `/config` needs. Returns `null` if the leader is
+   * unreachable.
+   */
   leaderSections(leader: Member): Promise<LeaderSections | null>;
 }
 
@@ -69,7 +72,7 @@ function leaderSections({ clientUrl }: Member, agent: Agent): Promise<LeaderSect
   });
 }
 
-/** Parsed without loss: settings are passed on as the leader wrote them. */
+/** Parses the config losslessly, so that settings are relayed exactly as the leader wrote them. */
 function sectionsOf(body: Buffer): LeaderSections {
   const { schedule, replication } = parse(body.toString('utf8')) as Record<string, unknown>;
   return { schedule, replication };

@@ -4,37 +4,40 @@ import type { Ask } from './route.js';
 import { type Found, findRoute } from './routes.js';
 import type { PdView } from './view.js';
 
-/** Header names as Node has them. */
+/** Header names are lower case, as Node reports them. */
 export const ALLOW_FOLLOWER_HEADER = 'pd-allow-follower-handle';
 export const REDIRECTOR_HEADER = 'pd-redirector';
 
-/** A member that was just started answers only for itself until it has the group's state. */
+/** Start-up stage of a member. Until it has the group's state, a member serves only requests about itself. */
 export type Stage = 'starting' | 'started';
 
-/** One request with the headers that steer forwarding; its body is read only by whoever serves it. */
+/** A request with the headers that control forwarding. Only the member that serves the request reads its body. */
 export interface Request extends Omit<Ask, 'body'> {
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
 }
 
-/** What a member does with a request. */
+/** A member's decision on how to handle a request. */
 export type Plan =
   | { readonly kind: 'answer'; readonly answer: Answer }
-  /** The route is served here; see its need first. */
+  /** Serve the route locally, after satisfying its `need`. */
   | { readonly kind: 'serve'; readonly found: Found }
   | { readonly kind: 'forward'; readonly to: Member }
-  /** Served here with two sections that `from` must give. */
+  /** Serve locally, using two config sections fetched from `from`. */
   | { readonly kind: 'ask-config'; readonly from: Member }
-  /** Look again until a leader is known, up to PD's 3 s, then answer {@link NO_LEADER}. */
+  /** Poll until a leader is known. After PD's 3 s timeout, respond with {@link NO_LEADER}. */
   | { readonly kind: 'wait-for-leader' };
 
-/** The leader that this member names does not answer. */
+/** Response sent when the leader known to this member is not responding. */
 export const REDIRECT_FAILED = plainError(500, '[PD:apiutil:ErrRedirect]redirect failed');
-/** No leader was named for 3 s. */
+/** Response sent when no leader has been known for 3 s. */
 export const NO_LEADER = plainError(503, '[PD:apiutil:ErrRedirectNoLeader]redirect finds no leader');
 const NOT_LEADER = plainError(500, '[PD:apiutil:ErrRedirectToNotLeader]redirect to not leader');
 const NOT_STARTED = plainError(500, '[PD:server:ErrServerNotStarted]server not started');
 
-/** Decides who answers (PD: `redirector.ServeHTTP`). There is no HTTP redirect: followers ask the leader themselves. */
+/**
+ * Decides which member serves a request (PD: `redirector.ServeHTTP`). Followers proxy to the leader instead of sending
+ * an HTTP redirect.
+ */
 export function plan(view: PdView, stage: Stage, request: Request): Plan {
   const found = findRoute(request);
   const { scope } = found.route ?? found;
@@ -48,7 +51,7 @@ export function plan(view: PdView, stage: Stage, request: Request): Plan {
   return { kind: 'wait-for-leader' };
 }
 
-/** Go's words when the leader's config cannot be fetched. */
+/** Builds Go's error response for a failure to fetch the leader's config. */
 export function dialError(leader: Member): Answer {
   const { host } = new URL(leader.clientUrl);
   const url = `${leader.clientUrl}/pd/api/v1/config`;

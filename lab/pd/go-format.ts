@@ -1,7 +1,7 @@
 const NANOS_PER_SECOND = 1_000_000_000n;
 const SIZE_UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];
 
-/** A duration as Go prints it: `284.77458ms`, `1m0.423173117s`, `30m0s`. */
+/** Formats a duration as Go does: `284.77458ms`, `1m0.423173117s`, `30m0s`. */
 export function goDuration(nanos: bigint): string {
   if (nanos === 0n) return '0s';
   if (nanos < 0n) return `-${goDuration(-nanos)}`;
@@ -15,13 +15,13 @@ export function goDuration(nanos: bigint): string {
   return minutes > 0n ? `${minutes}m${rest}` : rest;
 }
 
-/** A moment as Go's RFC3339Nano in UTC: as many decimals as are needed, none for a full second. */
+/** Formats a time as Go's RFC3339Nano in UTC. Trailing zeros are dropped, so a whole second has no decimals. */
 export function goTime(unixNanos: bigint): string {
   const seconds = new Date(Number(unixNanos / NANOS_PER_SECOND) * 1000).toISOString().slice(0, 19);
   return `${seconds}${decimals(unixNanos % NANOS_PER_SECOND, 9)}Z`;
 }
 
-/** Bytes with 4 digits in binary units (go-units `BytesSize`): `192.7GiB`, `0B`. */
+/** Formats a size with 4 significant digits in binary units (go-units `BytesSize`): `192.7GiB`, `0B`. */
 export function goBytes(bytes: number): string {
   let size = bytes;
   let unit = 0;
@@ -32,7 +32,7 @@ export function goBytes(bytes: number): string {
   return `${Number(size.toPrecision(4))}${SIZE_UNITS[unit]}`;
 }
 
-/** A number as Go's shortest `%g`, which is how Prometheus text has it: `1.44e+06`, `540000`, `0.7`. */
+/** Formats a number as Go's shortest `%g`, which the Prometheus text format uses: `1.44e+06`, `540000`, `0.7`. */
 export function goFloat(value: number): string {
   if (!Number.isFinite(value)) return value > 0 ? '+Inf' : value < 0 ? '-Inf' : 'NaN';
   const [mantissa = '0', power = '0'] = value.toExponential().split('e');
@@ -62,15 +62,15 @@ const DURATION_UNITS: Readonly<Record<string, number>> = {
 };
 
 /**
- * A duration as Go reads it: `1h30m`, `1.5s`, `-2ms`, `0`.
+ * Parses a duration as Go does: `1h30m`, `1.5s`, `-2ms`, `0`.
  *
- * @returns nanoseconds, null for anything else; see {@link durationFault} for Go's complaint
+ * @returns Nanoseconds, or `null` if the text is invalid. See {@link durationFault} for Go's error message.
  */
 export function parseGoDuration(text: string): number | null {
   return durationFault(text) === null ? nanosOf(text) : null;
 }
 
-/** Go's complaint about a duration, null if it has none. */
+/** Returns Go's error message for an invalid duration, or `null` if the duration is valid. */
 export function durationFault(text: string): string | null {
   const quoted = JSON.stringify(text);
   const bare = text.replace(/^[-+]/, '');

@@ -1,11 +1,11 @@
-/** Go's complaint about a text that is no JSON (Go: `json.SyntaxError`). */
+/** Go's error for invalid JSON (Go: `json.SyntaxError`). */
 export interface SyntaxFault {
   readonly message: string;
-  /** Bytes read when it was noticed, the wrong one included. */
+  /** Number of bytes read when the error was detected, including the offending byte. */
   readonly offset: number;
 }
 
-/** What Go calls a JSON value in its errors. */
+/** JSON type names as they appear in Go's error messages. */
 export type GoKind = 'string' | 'number' | 'bool' | 'array' | 'object' | 'null';
 
 export function goKind(value: unknown): GoKind {
@@ -14,14 +14,14 @@ export function goKind(value: unknown): GoKind {
   return typeof value === 'boolean' ? 'bool' : (typeof value as 'string' | 'number' | 'object');
 }
 
-/** The bytes up to and including the value of `key`, which is where Go stops when the value has a wrong type. */
+/** Returns the offset just after the value of `key`. Go reports this offset when the value has the wrong type. */
 export function offsetAfter(body: string, key: string): number {
   const value = new RegExp(`${JSON.stringify(key).replace(/[$.*+?()[\]|]/g, '\\$&')}\\s*:\\s*("[^"]*"|[^,}\\s]+)`);
   const found = value.exec(body);
   return found === null ? body.length : found.index + found[0].length;
 }
 
-/** Go's complaint, null for valid JSON. */
+/** Returns Go's syntax error for the text, or `null` if it is valid JSON. */
 export function syntaxFault(text: string): SyntaxFault | null {
   const scanner = new Scanner(text);
   try {
@@ -40,7 +40,7 @@ class Fault extends Error {
   }
 }
 
-/** Reads JSON as Go's scanner does, for its complaints only. */
+/** Scans JSON as Go's scanner does, only to reproduce its error messages. */
 class Scanner {
   readonly #text: string;
   #at = 0;

@@ -5,11 +5,14 @@ import type { RaftStorage } from '../raft/storage.js';
 import type { Entry, RaftRestored } from '../raft/types.js';
 import { type Applied, apply, type Command, EMPTY_STATE, type PdState } from './state.js';
 
-/** The name of PD's only Raft group in its log file. */
+/** Name under which PD's only Raft group is stored in the log file. */
 export const GROUP = 'pd';
-/** The log is cut after so many entries: PD's state is small, so a snapshot is cheap. */
+/** Number of entries after which the log is compacted. PD's state is small, so snapshots are cheap. */
 const ENTRIES_PER_SNAPSHOT = 256;
-/** So few stay behind a snapshot: whoever needs more gets the snapshot, which is hardly larger. */
+/**
+ * Number of entries retained after a snapshot. A member that is further behind receives the snapshot, which is barely
+ * larger.
+ */
 const ENTRIES_KEPT = 8;
 
 export interface GroupOptions {
@@ -17,21 +20,21 @@ export interface GroupOptions {
   readonly voters: readonly string[];
   readonly tickMs: number;
   readonly electionMs: number;
-  /** A proposal that is not committed after so long counts as lost, though it may still come. */
+  /** Proposal timeout. A proposal that times out is treated as lost, although it may still commit. */
   readonly proposalMs: number;
   readonly storage: RaftStorage;
   readonly restored: RaftRestored;
   readonly random: () => number;
-  /** Monotonic. */
+  /** Monotonic clock. */
   readonly nowMs: () => number;
   readonly send: (message: Message) => void;
-  /** Something changed: the state, the leader or the role. */
+  /** Called when the state, the leader or the role changes. */
   readonly onChange: () => void;
-  /** The disk failed; nothing can be promised from here on. */
+  /** Called when the disk fails. No guarantees apply after that. */
   readonly onFailure: (error: unknown) => void;
 }
 
-/** A proposal that was not seen committed: it may have been lost, or still be applied later. */
+/** Thrown when a proposal was not seen to commit. It may have been lost, or may still be applied later. */
 export class ProposalLost extends Error {
   override readonly name = 'ProposalLost';
 }
@@ -43,7 +46,7 @@ interface Waiting {
   readonly reject: (error: ProposalLost) => void;
 }
 
-/** One member's part of the Raft group: gives the core its clock, its disk and its state machine. */
+/** One member's replica of the Raft group. Connects the Raft core to a clock, a disk and the state machine. */
 export class Group {
   readonly raft: RaftNode;
   readonly #options: GroupOptions;
@@ -71,9 +74,11 @@ export class Group {
   }
 
   /**
-   * Lets the time since the last call pass. A leader makes up for every tick, so that it does not trust its lease after a
-   * pause. A follower that was held up counts one: that it did not listen says nothing about the leader, whose messages
-   * may be waiting, and a longer promise to that leader is safe.
+   * Advances Raft by the time elapsed since the last call.
+   *
+   * A leader replays every missed tick, so that it does not trust its lease after a pause. A stalled follower counts
+   * only one tick. Its stall says nothing about the leader, whose messages may be queued, and honouring that leader's
+   * lease for longer is safe.
    */
   tick(): void {
     const { tickMs, nowMs } = this.#options;
@@ -92,9 +97,9 @@ export class Group {
   }
 
   /**
-   * Puts a command into the log and waits until it is applied here.
+   * Appends a command to the log and waits until it is applied on this member.
    *
-   * @throws ProposalLost if this member does not lead the group, or if no majority took it in time
+   * @throws ProposalLost if this member is not the Raft leader, or if no majority accepted the command in time.
    */
   propose(command: Command): Promise<Applied> {
     const result = this.raft.propose(JSON.stringify(command));
@@ -102,11 +107,11 @@ export class Group {
   }
 
   /**
-   * Takes a member out of the Raft group and tells the state so, in one entry. The core changes a group only once its log
-   * begins with a snapshot, which is made here if there is none.
+   * Removes a member from the Raft group and records the removal in the state, in a single entry. The Raft core allows
+   * membership changes only once its log starts with a snapshot, so this takes one first.
    *
-   * @throws ProposalLost as {@link propose}, while another change is under way, and if those who are left and alive would
-   * be no majority (etcd: `strict-reconfig-check`)
+   * @throws ProposalLost in the same cases as {@link propose}, while another change is in progress, or if the remaining
+   *   live members would not form a majority (etcd: `strict-reconfig-check`).
    */
   removeMember(command: Extract<Command, { kind: 'remove-member' }>): Promise<Applied> {
     if (!this.#survivesWithout(command.member)) return Promise.reject(new ProposalLost('not enough started members'));
@@ -201,7 +206,7 @@ export class Group {
   }
 }
 
-/** A snapshot of an earlier release lacks what that release did not know. */
+/** Parses a snapshot, filling in any fields that are missing because an earlier release wrote it. */
 function stateFrom(snapshot: string): PdState {
   return { ...EMPTY_STATE, ...(JSON.parse(snapshot) as Partial<PdState>) };
 }

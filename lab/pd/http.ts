@@ -14,7 +14,10 @@ import { Turns } from './turns.js';
 export interface HttpOptions {
   readonly node: PdNode;
   readonly forwarder: Forwarder;
-  /** How long a follower waits for a leader to be named (PD: 3 s, first look after 100 ms, then twice as long each time). */
+  /**
+   * Time a follower waits for a leader to be known. PD waits 3 s, checking first after 100 ms and then doubling the
+   * interval.
+   */
   readonly redirectWaitMs: number;
 }
 
@@ -23,7 +26,7 @@ const NOT_MOVED = json('no valid pd to transfer etcd leader', 500);
 const MOVED_TOO_SLOWLY = json('etcdserver: request timed out, leader transfer took too long', 500);
 const MEMBERS_TIMED_OUT = json('[PD:etcd:ErrEtcdMemberList]context deadline exceeded: context deadline exceeded', 500);
 
-/** PD's HTTP side, to be given connections by the shared port. */
+/** Creates PD's HTTP server, which receives its connections from the shared port. */
 export function createHttpServer(options: HttpOptions): Server {
   const turns = new Turns(options.node);
   return createServer((incoming, outgoing) => {
@@ -45,7 +48,7 @@ async function handle(incoming: IncomingMessage, outgoing: ServerResponse, optio
   send(outgoing, await answerOf(planned, ask, options));
 }
 
-/** The plan, once it is not to wait any more. */
+/** Returns the plan for a request, first waiting for a leader if necessary. */
 async function settled(request: Request, { node, redirectWaitMs }: HttpOptions): Promise<Plan> {
   let planned = plan(node.view(), node.stage, request);
   let pauseMs = redirectWaitMs / FIRST_LOOKS_PER_WAIT;

@@ -1,15 +1,18 @@
 import type { Applied, Command } from './state.js';
 
-/** PD reserves ids in blocks, so that handing one out needs no disk; the rest of a block is lost with its leader. */
+/**
+ * Number of IDs per block. PD reserves IDs in blocks so that allocation needs no disk write. A leader change discards
+ * the rest of the block.
+ */
 const BLOCK = 1000;
 
 export interface IdsOptions {
-  /** The end of the last reserved block, as applied here. */
+  /** Returns the end of the last reserved block, as applied on this member. */
   readonly end: () => number;
   readonly propose: (command: Command) => Promise<Applied>;
 }
 
-/** One leader's ids. A new leader starts behind the last block, so ids rise but jump. */
+/** One leader's ID allocator. A new leader starts after the last reserved block, so IDs increase but have gaps. */
 export class Ids {
   readonly #options: IdsOptions;
   #last: number;
@@ -22,13 +25,13 @@ export class Ids {
     this.#blockEnd = this.#last;
   }
 
-  /** @throws ProposalLost if a new block is due and no majority takes it */
+  /** @throws ProposalLost if a new block is needed and no majority accepts it. */
   async allocate(): Promise<number> {
     await this.reserve();
     return this.take() ?? this.allocate();
   }
 
-  /** An id at once; null while the next block is being reserved, which begins with this call. */
+  /** Returns an ID immediately. If the block is used up, starts reserving the next one and returns `null`. */
   take(): number | null {
     if (this.#last < this.#blockEnd) {
       this.#last += 1;
@@ -38,7 +41,11 @@ export class Ids {
     return null;
   }
 
-  /** Resolves when there is an id to take. @throws ProposalLost if no majority takes the new block */
+  /**
+   * Resolves when an ID is available.
+   *
+   * @throws ProposalLost if no majority accepts the new block.
+   */
   async reserve(): Promise<void> {
     while (this.#last >= this.#blockEnd) {
       this.#reserving ??= this.#reserve().finally(() => {

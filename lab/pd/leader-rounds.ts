@@ -8,17 +8,17 @@ export interface LeaderRoundsOptions {
   readonly self: string;
   readonly times: Pick<ClusterTimes, 'storeHeartbeatMs' | 'pdPriorityCheckMs'>;
   readonly regions: RegionCache;
-  /** Null while this member does not serve as PD's leader. */
+  /** Returns the state, or `null` while this member is not serving as the PD leader. */
   readonly state: () => PdState | null;
-  /** The other members that could take over now. */
+  /** Returns the other members that could currently take over. */
   readonly others: () => readonly string[];
-  /** For the group's log; a lost one comes again with the next round. */
+  /** Proposes a command on a best-effort basis. A lost command is proposed again in the next round. */
   readonly suggest: (command: Command) => void;
   readonly transfer: (to: string) => void;
   readonly every: (ms: number, run: () => void) => void;
 }
 
-/** Starts what a leader looks at from time to time by itself: its stores, and whether another member should lead. */
+/** Starts the leader's periodic checks of store states and of whether another member should be the leader. */
 export function startLeaderRounds(options: LeaderRoundsOptions): void {
   const { times, every } = options;
   every(times.storeHeartbeatMs, () => checkStores(options));

@@ -1,18 +1,21 @@
 import type { ClusterTimes } from '../../subjects/tikv/profiles.js';
 import type { LeaderKey } from './state.js';
 
-/** What a member sees when it thinks about the leadership. Times are of its own monotonic clock. */
+/** Inputs to a member's leadership decisions. Times come from the member's own monotonic clock. */
 export interface Sight {
   readonly nowMs: number;
   readonly isRaftLeader: boolean;
-  /** Null while the Raft group has none. */
+  /** `null` while the Raft group has no leader. */
   readonly raftLeader: string | null;
   readonly raftTerm: number;
   /** The leader key as this member has applied it. */
   readonly key: LeaderKey | null;
 }
 
-/** What to put into the Raft log, if anything; a member that does not lead the Raft group asks the one that does. */
+/**
+ * The leader key change to append to the Raft log, if any. A member that is not the Raft leader sends it to the Raft
+ * leader.
+ */
 export type Wish =
   | { readonly kind: 'nothing' }
   | { readonly kind: 'take'; readonly key: LeaderKey }
@@ -26,37 +29,49 @@ export interface LeadershipOptions {
 }
 
 /**
- * PD's own leadership: a key with a lease on top of the Raft group (PD: `member.EmbeddedEtcdMember`, `election.Lease`).
+ * PD leadership, implemented as a leased key on top of the Raft group (PD: `member.EmbeddedEtcdMember`,
+ * `election.Lease`).
  *
- * Only the Raft leader campaigns, and only while there is no key. A dead leader's key outlives it: a new Raft leader
- * gives every lease one election time on top of its full life, as etcd's lessor does, because it cannot know when the
- * lease was last renewed. So a leader that was killed is named for election (1-2 x `pdElectionMs`, drawn by Raft)
- * + `pdLeaseMs` + `pdElectionMs`: 11 to 14 s in `real`, and as a real PD was measured (11.3-12.8 s); a fifth in `fast`.
+ * Only the Raft leader campaigns, and only while no key exists. The key of a dead leader remains until its lease
+ * expires. A new Raft leader cannot know when the lease was last renewed, so like etcd's lessor it allows the full
+ * lease time plus one election timeout.
+ *
+ * A killed leader is therefore still reported as leader for the election (1-2 x `pdElectionMs`, randomised by Raft) +
+ * `pdLeaseMs` + `pdElectionMs`. That is 11 to 14 s in `real`, matching measurements of a real PD (11.3-12.8 s), and 20%
+ * of that in `fast`.
  */
 export class Leadership {
   readonly #options: LeadershipOptions;
   #held: { readonly key: LeaderKey; readonly untilMs: number } | null = null;
   #raftTerm = -1;
-  /** When a key that somebody else left behind runs out; known only to the Raft leader. */
+  /** Expiry time of a key left by another member. Only the Raft leader knows it. */
   #othersUntilMs = 0;
 
   constructor(options: LeadershipOptions) {
     this.#options = options;
   }
 
-  /** Does this member serve as PD's leader? Another Raft leader ends it at once, silence only with the lease. */
+  /**
+   * Checks whether this member is serving as the PD leader. A different Raft leader ends this immediately. With no Raft
+   * leader, it lasts until the lease expires.
+   */
   serves({ nowMs, isRaftLeader, raftLeader, key }: Sight): boolean {
     if (this.#held === null || key?.lease !== this.#held.key.lease || nowMs >= this.#held.untilMs) return false;
     return isRaftLeader || raftLeader === null;
   }
 
-  /** Whom this member names as PD's leader: whoever holds the key, but not itself on an old one. */
+  /**
+   * Returns the PD leader that this member reports, which is the key holder. Returns `null` if the key is this member's
+   * own stale key.
+   */
   named(sight: Sight): string | null {
     const holder = sight.key?.member ?? null;
     return holder === this.#options.self && !this.serves(sight) ? null : holder;
   }
 
-  /** What should happen next. To be asked on every tick and after every change of the key or of the Raft leader. */
+  /**
+   * Returns the next change to the leader key. Call this on every tick and whenever the key or the Raft leader changes.
+   */
   wish(sight: Sight): Wish {
     this.#noticeTerm(sight);
     const { key } = sight;
@@ -66,12 +81,12 @@ export class Leadership {
     return sight.isRaftLeader && sight.nowMs >= this.#othersUntilMs ? { kind: 'leave', key } : NOTHING;
   }
 
-  /** The key was taken by a proposal made at `askedAtMs`. */
+  /** Records that the key was acquired by a proposal made at `askedAtMs`. */
   took(key: LeaderKey, askedAtMs: number): void {
     this.#held = { key, untilMs: askedAtMs + this.#options.times.pdLeaseMs };
   }
 
-  /** A majority confirmed at some time after `askedAtMs` that this member still leads. */
+  /** Extends the lease. A majority must have confirmed this member's leadership at some time after `askedAtMs`. */
   renewed(askedAtMs: number): void {
     if (this.#held === null || askedAtMs >= this.#held.untilMs) return;
     this.#held = { ...this.#held, untilMs: askedAtMs + this.#options.times.pdLeaseMs };
@@ -84,7 +99,10 @@ export class Leadership {
     this.#othersUntilMs = nowMs + pdLeaseMs + pdElectionMs;
   }
 
-  /** Within a Raft term a member takes the key at most once at a time, so time tells two of its leases apart. */
+  /**
+   * Creates a key with a unique lease ID. Within a Raft term a member holds at most one lease at a time, so the
+   * timestamp distinguishes them.
+   */
   #newKey({ nowMs, raftTerm }: Sight): LeaderKey {
     return { member: this.#options.self, lease: `${this.#options.self}/${raftTerm}/${Math.floor(nowMs)}` };
   }

@@ -1,6 +1,6 @@
 export type Level = 'INFO' | 'WARN' | 'ERROR';
 
-/** One line of a member's log. `source` is the file of PD that would say this. */
+/** One line of a member's log. `source` is the PD source file that would log it. */
 export interface LogLine {
   readonly level: Level;
   readonly source: string;
@@ -10,7 +10,10 @@ export interface LogLine {
 
 export type Log = (line: LogLine) => void;
 
-/** Writes lines as PD and TiKV do: `[2026/11/30 14:00:00.123 +00:00] [INFO] [member.go:1] ["message"] [key=value]`. */
+/**
+ * Creates a logger that uses the PD and TiKV format: `[2026/11/30 14:00:00.123 +00:00] [INFO] [member.go:1] ["message"]
+ * [key=value]`.
+ */
 export function createLog(options: { readonly write: (text: string) => void; readonly now: () => Date }): Log {
   return ({ level, source, message, fields = {} }) => {
     const pairs = Object.entries(fields).map(([key, value]) => `[${key}=${fieldText(value)}]`);

@@ -10,11 +10,11 @@ import { openMember } from './member.js';
 import { openClientPort } from './port.js';
 import { createRpcServer } from './rpc/server.js';
 
-/** One PD member as a process. It ends on SIGTERM and when its standard input closes, so that it never outlives labd. */
+/** Runs one PD member as a process. It exits on SIGTERM or when stdin closes, so that it never outlives labd. */
 async function main(log: Log): Promise<void> {
   const { self, members, dataDir, profile } = parsePdArgs(process.argv.slice(2));
   const times = profile.cluster;
-  // The answer to the request that removed this member may still be on its way out.
+  // The response to the request that removed this member may still be in flight.
   let leaveGroup: () => void = () => process.exit(0);
   const { storage, groups, droppedBytes } = await openStorage({ dir: join(dataDir, 'raft') });
   const member = await openMember({
@@ -62,7 +62,7 @@ async function main(log: Log): Promise<void> {
   };
   leaveGroup = () => abandon('the member has been permanently removed from the cluster');
   const leave = (signal: string) => void stop(signal, () => member.handOver());
-  // Without a parent the whole lab ends: there is nobody to hand anything over to.
+  // If the parent is gone, the whole lab is shutting down, so no member can take over leadership.
   const abandon = (reason: string) => void stop(reason, async () => undefined);
   process.on('SIGTERM', leave);
   process.on('SIGINT', leave);

@@ -10,7 +10,7 @@ import { NO_SCHEDULE } from './schedule/schedule-view.js';
 import { StoreHeartbeats } from './stores.js';
 import type { PdView } from './view.js';
 
-/** The parts of a member that can be looked at. */
+/** The components of a member from which its view is built. */
 export interface ViewSources {
   readonly self: Member;
   readonly members: readonly Member[];
@@ -20,14 +20,14 @@ export interface ViewSources {
   readonly watch: RaftWatch;
   readonly reign: Reign;
   readonly regions: RegionCache;
-  /** Members that answer right now, as far as that was asked. */
+  /** Members that are currently responding. Empty unless they were pinged. */
   readonly reachable: ReadonlySet<string>;
 }
 
 const NO_HEARTBEATS = new StoreHeartbeats();
 const NO_PAUSES = new Pauses();
 
-/** What a member knows at this moment; what only a leader knows is empty while it does not serve. */
+/** Builds a view of the member's current state. Leader-only fields are empty unless it is serving as the PD leader. */
 export function viewOf({ group, watch, reign, ...known }: ViewSources): PdView {
   const { self, members, times, dataDir, regions, reachable } = known;
   const byName = (name: string | null) => members.find((member) => member.name === name) ?? null;

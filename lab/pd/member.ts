@@ -38,27 +38,27 @@ export interface MemberOptions {
   readonly storage: RaftStorage;
   readonly restored: RaftRestored;
   readonly log: Log;
-  /** The disk failed: nothing that this process says can be relied on. */
+  /** Called when the disk fails, after which this process cannot be trusted. */
   readonly onFailure: (error: unknown) => void;
-  /** This member was taken out of the group, and can do nothing any more. */
+  /** Called when this member has been removed from the group and can no longer operate. */
   readonly onRemoved: () => void;
 }
 
-/** PD renews its lease three times within its life (PD: `lease.KeepAlive`). */
+/** PD renews its lease three times per lease period (PD: `lease.KeepAlive`). */
 const RENEWALS_PER_LEASE = 3;
-/** etcd gives a linearizable read two lease times here before it fails (PD: 10 s). */
+/** Timeout of a linearizable etcd read, in lease periods (PD: 10 s). */
 const LEASES_PER_REQUEST = 2;
 
 const nowMs = () => performance.now();
 
-/** Starts a member: joins the others, takes part in elections, and serves as PD's leader when it is one. */
+/** Starts a member, which joins the group, takes part in elections, and serves as the PD leader if elected. */
 export async function openMember(options: MemberOptions): Promise<PdMember> {
   const member = new PdMember(options);
   await member.join();
   return member;
 }
 
-/** One PD, without its HTTP and gRPC sides. Made by {@link openMember}. */
+/** One PD member, without its HTTP and gRPC servers. Created by {@link openMember}. */
 export class PdMember implements PdNode {
   readonly ping: () => Promise<ReadonlySet<string>>;
   readonly #options: MemberOptions;
@@ -68,7 +68,10 @@ export class PdMember implements PdNode {
   readonly #watch: RaftWatch;
   readonly #reign: Reign;
   readonly #timers: NodeJS.Timeout[] = [];
-  /** Told to Raft once per tick: it answers with a new probe, which would be lost at once again. */
+  /**
+   * Unreachable peers, reported to Raft only once per tick. Each report triggers a new probe, which would fail again
+   * immediately.
+   */
   readonly #unreachable = new Set<string>();
   #peers: Peers | null = null;
 
@@ -114,12 +117,12 @@ export class PdMember implements PdNode {
     return this.#watch.stage;
   }
 
-  /** Resolves once a Raft leader was heard of; until then etcd answers nobody. */
+  /** Resolves once a Raft leader is known. Until then, etcd responds to no requests. */
   get joined(): Promise<void> {
     return this.#watch.joined;
   }
 
-  /** @throws if the peer address is taken */
+  /** @throws If the peer address is already in use. */
   async join(): Promise<void> {
     await this.#regions.load();
     const { self, members, times } = this.#options;
@@ -220,13 +223,16 @@ export class PdMember implements PdNode {
     return transferLeadership({ group: this.#group, times: this.#options.times, to });
   }
 
-  /** Hands the Raft leadership over before an orderly end, if this member has it and somebody takes it within two ticks. */
+  /**
+   * Transfers Raft leadership before a graceful shutdown, if this member is the leader. Waits at most two ticks for
+   * another member to take over.
+   */
   async handOver(): Promise<void> {
     if (this.#group.raft.role !== 'leader') return;
     await Promise.race([this.transfer(null), sleep(2 * this.#options.times.pdTickMs)]);
   }
 
-  /** Closes links and files. */
+  /** Closes connections and files. */
   async close(): Promise<void> {
     for (const timer of this.#timers) clearInterval(timer);
     this.#group.stop();
@@ -249,7 +255,7 @@ export class PdMember implements PdNode {
     });
   }
 
-  /** The group as this member knows it. */
+  /** Current group members, as known to this member. */
   get #members(): readonly Member[] {
     return remaining(this.#options.members, this.#group.state.removedMembers);
   }
@@ -297,7 +303,7 @@ export class PdMember implements PdNode {
     this.#reign.think();
   }
 
-  /** A change that is good to have and comes again if it is lost. */
+  /** Proposes a change on a best-effort basis. Use it for changes that will be proposed again if lost. */
   #suggest(command: Command): void {
     this.propose(command).catch(() => undefined);
   }

@@ -1,12 +1,12 @@
 import { createHash } from 'node:crypto';
 
-/** etcd mixes this into every member's id (PD: `initial-cluster-token`). */
+/** Token that etcd hashes into every member ID (PD: `initial-cluster-token`). */
 const CLUSTER_TOKEN = 'pd-cluster';
 
-/** One PD of the group. The group is fixed at the first start; from then on it can only shrink. */
+/** One member of the PD group. Membership is fixed at first start and can only shrink afterwards. */
 export interface Member {
   readonly name: string;
-  /** uint64 in decimal: it does not fit a JavaScript number. */
+  /** A uint64 as a decimal string, because it does not fit in a JavaScript number. */
   readonly memberId: string;
   readonly peerUrl: string;
   readonly clientUrl: string;
@@ -18,27 +18,27 @@ export interface MemberUrls {
   readonly clientUrl: string;
 }
 
-/** The group in the order in which etcd lists it, which is by id and so differs from the order of the names. */
+/** Returns the members sorted by ID, as etcd lists them. This differs from name order. */
 export function membersOf(urls: readonly MemberUrls[]): Member[] {
   return urls
     .map((urls) => ({ ...urls, memberId: memberId(urls.peerUrl) }))
     .sort((a, b) => (BigInt(a.memberId) < BigInt(b.memberId) ? -1 : 1));
 }
 
-/** Those who were not taken out of the group. */
+/** Returns the members that have not been removed from the group. */
 export function remaining(members: readonly Member[], removed: readonly string[]): readonly Member[] {
   return members.filter(({ name }) => !removed.includes(name));
 }
 
-/** etcd's id of a member: the first 8 bytes of the SHA-1 of its peer URL and the token. */
+/** Computes etcd's member ID, which is the first 8 bytes of the SHA-1 of the peer URL and the token. */
 function memberId(peerUrl: string): string {
   return createHash('sha1').update(peerUrl).update(CLUSTER_TOKEN).digest().readBigUInt64BE(0).toString();
 }
 
 /**
- * PD's way of naming a new cluster: unix seconds above 32 random bits.
+ * Generates a cluster ID as PD does, with Unix seconds in the high 32 bits and random low 32 bits.
  *
- * @returns uint64 in decimal
+ * @returns A uint64 as a decimal string.
  */
 export function newClusterId(options: { readonly unixSeconds: number; readonly random: number }): string {
   return ((BigInt(options.unixSeconds) << 32n) | BigInt(Math.floor(options.random * 2 ** 32))).toString();

@@ -20,13 +20,16 @@ export function single(name: string, type: MetricType, help: string, value: numb
   return { name, type, help, samples: [{ labels: {}, value }] };
 }
 
-/** A gauge with one label `type`, as PD likes them. */
+/** Builds a gauge with a single `type` label, a common pattern in PD. */
 export function byType(name: string, help: string, values: Readonly<Record<string, number>>): Family {
   const samples = Object.entries(values).map(([type, value]) => ({ labels: { type }, value }));
   return { name, type: 'gauge', help, samples };
 }
 
-/** Prometheus' text format, families by name; those without samples are left out, as Go's client does. */
+/**
+ * Renders the Prometheus text format with families sorted by name. Like the Go client, omits families that have no
+ * samples.
+ */
 export function exposition(families: readonly Family[]): string {
   return families
     .filter(({ samples }) => samples.length > 0)

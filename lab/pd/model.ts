@@ -1,9 +1,12 @@
-/** What PD knows of stores and regions. Ids are plain numbers: PD hands them out from 1 on, far below 2^53. */
+/**
+ * PD's data model for stores and regions. IDs are plain numbers, because PD allocates them from 1 and they stay far
+ * below 2^53.
+ */
 
-/** `metapb.StoreState`: what PD decided about a store, not whether it is alive. */
+/** Administrative state of a store (`metapb.StoreState`). It does not indicate whether the store is alive. */
 export type StoreState = 'Up' | 'Offline' | 'Tombstone';
 
-/** `metapb.NodeState`: the life of a store, from joining to gone. */
+/** Lifecycle stage of a store, from joining to removal (`metapb.NodeState`). */
 export type NodeState = 'Preparing' | 'Serving' | 'Removing' | 'Removed';
 
 export interface StoreLabel {
@@ -11,7 +14,7 @@ export interface StoreLabel {
   readonly value: string;
 }
 
-/** A store as it registered itself, and as PD keeps it on disk. */
+/** Store metadata, as registered by the store and persisted by PD. */
 export interface StoreMeta {
   readonly id: number;
   readonly address: string;
@@ -24,10 +27,13 @@ export interface StoreMeta {
   /** Unix seconds. */
   readonly startTimestamp: number;
   readonly deployPath: string;
-  /** Unix nanoseconds in decimal, as of the last time that it was written to disk; `'0'` for a store never heard of. */
+  /**
+   * Time of the last persisted heartbeat, in Unix nanoseconds as a decimal string. `'0'` if the store has never sent
+   * one.
+   */
   readonly lastHeartbeatNs: string;
   readonly nodeState: NodeState;
-  /** Removed with force: PD takes its data for lost, and never takes the store back. */
+  /** Set if the store was force-removed. PD treats its data as lost and never lets it rejoin. */
   readonly physicallyDestroyed?: true;
 }
 
@@ -37,25 +43,28 @@ export interface StoreLimit {
   readonly 'remove-peer': number;
 }
 
-/** A store's share of leaders and regions: its counts are divided by these before they are balanced. */
+/** Weights that set a store's share of leaders and regions. Its counts are divided by these before balancing. */
 export interface StoreWeight {
   readonly leader: number;
   readonly region: number;
 }
 
-/** What a store says of itself in a heartbeat. Sizes in bytes. */
+/** Statistics that a store reports in its heartbeat. Sizes are in bytes. */
 export interface StoreStats {
   readonly capacity: number;
   readonly available: number;
   readonly usedSize: number;
   readonly sendingSnapCount: number;
   readonly receivingSnapCount: number;
-  /** 1 is good, 80 and more is slow; 0 is unknown. */
+  /** A score of 1 is healthy, 80 or more is slow, and 0 is unknown. */
   readonly slowScore: number;
-  /** What this store thinks of its links to others, by their ids, 1 to 100; links that are good (1) are left out. */
+  /**
+   * Slow scores (1 to 100) of this store's connections to other stores, keyed by store ID. Healthy connections (1) are
+   * omitted.
+   */
   readonly networkSlowScores: Readonly<Record<string, number>>;
   readonly isBusy: boolean;
-  /** It is about to stop in good order, and wants to be rid of its leaders. */
+  /** True if the store is shutting down gracefully and wants its leaders evicted. */
   readonly isStopping: boolean;
 }
 
@@ -74,19 +83,19 @@ export interface PeerStats {
 
 export interface Region {
   readonly id: number;
-  /** Upper-case hex, so that text order is key order; `''` at both ends of the key space. */
+  /** Upper-case hex, so that string order matches key order. `''` marks either end of the key space. */
   readonly startKey: string;
   readonly endKey: string;
   readonly epoch: { readonly confVer: number; readonly version: number };
   readonly peers: readonly Peer[];
 }
 
-/** A region heartbeat, and what the cache keeps of it. Flow is per heartbeat interval. */
+/** A region heartbeat, as also stored in the region cache. Read and write volumes are per heartbeat interval. */
 export interface RegionReport {
   readonly region: Region;
-  /** Absent while no leader reported since PD loaded the region from disk. */
+  /** `null` if no leader has reported since PD loaded the region from disk. */
   readonly leader: Peer | null;
-  /** 0: the sender does not say. */
+  /** 0 if the sender did not report a term. */
   readonly term: number;
   readonly downPeers: readonly PeerStats[];
   readonly pendingPeers: readonly Peer[];
@@ -94,12 +103,12 @@ export interface RegionReport {
   readonly readBytes: number;
   readonly writtenKeys: number;
   readonly readKeys: number;
-  /** MiB; 0 is unknown, an empty region is 1. */
+  /** Size in MiB. An empty region reports 1, and 0 means unknown. */
   readonly approximateSize: number;
   readonly approximateKeys: number;
 }
 
-/** A report of a region of which nothing but its place is known, as after loading it from disk. */
+/** Builds a report that contains only the region's metadata, as after loading the region from disk. */
 export function bareReport(region: Region): RegionReport {
   return {
     region,

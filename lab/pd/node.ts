@@ -8,18 +8,22 @@ import type { Applied, Command } from './state.js';
 import type { Timestamp } from './tso.js';
 import type { PdView } from './view.js';
 
-/** What became of a wish to move the leadership. */
+/** Result of a leadership transfer request. */
 export type TransferOutcome = 'moved' | 'no-target' | 'too-slow';
 
-/** What a member offers to its HTTP and gRPC sides. Changes succeed only on the leader. */
+/** The interface that a member exposes to its HTTP and gRPC servers. Writes succeed only on the leader. */
 export interface PdNode {
   readonly stage: Stage;
   view(reachable?: ReadonlySet<string>): PdView;
   /** @throws ProposalLost */
   propose(command: Command): Promise<Applied>;
-  /** Lets a scheduler or checker rest, in the memory of this leader. @throws ProposalLost if it does not lead */
+  /**
+   * Pauses a scheduler or checker. The pause is stored only in this leader's memory.
+   *
+   * @throws ProposalLost if this member is not the leader.
+   */
   pause(order: PauseOrder): void;
-  /** Drops a region from this member's cache; its leader's next heartbeat brings it back. */
+  /** Drops a region from this member's cache. The next heartbeat from the region's leader restores it. */
   forgetRegion(id: number): void;
   /** @throws ProposalLost */
   allocateId(): Promise<number>;
@@ -27,16 +31,27 @@ export interface PdNode {
   timestamp(count: number): Promise<Timestamp>;
   hearStore(storeId: number, stats: StoreStats): void;
   hearRegion(report: RegionReport): Acceptance;
-  /** Starts an operator by hand, or cancels the one of a region; `refused` if there is none or it cannot be. @throws ProposalLost */
+  /**
+   * Starts a manual operator, or cancels a region's operator. Returns `refused` if the operator cannot be started or
+   * there is none to cancel.
+   *
+   * @throws ProposalLost
+   */
   operate(order: OperatorOrder): Promise<'done' | 'refused'>;
-  /** Binds a heartbeat stream to a store: it gets the store's orders, in place of the one before. */
+  /**
+   * Binds a heartbeat stream to a store, replacing any previous one. Scheduling commands for the store are sent on this
+   * stream.
+   */
   bindStream(storeId: number, stream: OrderStream): void;
-  /** Has the store a stream under this leader? */
+  /** Checks whether the store has a heartbeat stream to this leader. */
   isBound(storeId: number): boolean;
-  /** Resolves once this member has seen all that was agreed on before the call; hangs while a majority is away. */
+  /** Resolves once this member has applied everything committed before the call. Blocks while there is no quorum. */
   read(): Promise<boolean>;
-  /** The names of the members that answer now. */
+  /** Returns the names of the members that are currently responding. */
   ping(): Promise<ReadonlySet<string>>;
-  /** Moves the Raft leadership, and PD's with it, to a named member or to any other. */
+  /**
+   * Transfers Raft leadership, and PD leadership with it, to the named member, or to any other member if `to` is
+   * `null`.
+   */
   transfer(to: string | null): Promise<TransferOutcome>;
 }

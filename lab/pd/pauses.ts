@@ -1,33 +1,36 @@
-/** A scheduler or a checker that rests. Unix seconds: PD counts pauses in full ones. */
+/** A pause of a scheduler or checker. Times are Unix seconds, because PD counts pauses in whole seconds. */
 export interface Pause {
   readonly from: number;
   readonly until: number;
 }
 
-/** What is to rest, or to go on. `seconds` of 0 and less end a pause. */
+/** A request to pause or resume. A `seconds` value of 0 or less ends the pause. */
 export interface PauseOrder {
   readonly name: string;
   readonly seconds: number;
 }
 
-/** Pauses of one leader. They are in its memory only: the next leader knows none of them, as with PD. */
+/** One leader's pauses. As in PD, they are stored only in memory, so the next leader does not inherit them. */
 export class Pauses {
   readonly #pauses = new Map<string, Pause>();
 
-  /** A new order replaces the old one. */
+  /** Applies a pause request, replacing any earlier one with the same name. */
   take({ name, seconds }: PauseOrder, atNs: bigint): void {
     const from = secondsOf(atNs);
     this.#pauses.set(name, { from, until: from + seconds });
   }
 
-  /** Null if it does not rest at `nowNs`. */
+  /** Returns the pause in effect at `nowNs`, or `null` if there is none. */
   at(name: string, nowNs: bigint): Pause | null {
     const pause = this.#pauses.get(name);
     return pause !== undefined && pause.until > secondsOf(nowNs) ? pause : null;
   }
 }
 
-/** Checkers and schedulers have names of their own: `rule` is a checker, `label-scheduler` a scheduler. */
+/**
+ * Returns the pause key of a checker. Checkers and schedulers are named separately: `rule` is a checker, and
+ * `label-scheduler` is a scheduler.
+ */
 export const checkerPause = (name: string): string => `checker/${name}`;
 
 function secondsOf(ns: bigint): number {

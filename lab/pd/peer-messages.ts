@@ -2,27 +2,29 @@ import type { Message } from '../raft/messages.js';
 import type { RegionReport } from './model.js';
 import type { LeaderKey } from './state.js';
 
-/** What members say to each other, over one link per direction. Any of it may be lost. */
+/** A message between members, sent over one connection per direction. Any message may be lost. */
 export type PeerMessage = { readonly from: string } & PeerBody;
 
 export type PeerBody =
   | { readonly kind: 'raft'; readonly message: Message }
-  /** To the Raft leader: put this into the log. */
+  /** Asks the Raft leader to append the release of this leader key to the log. */
   | { readonly kind: 'leave-lead'; readonly key: LeaderKey }
-  /** "Do I still lead?", asked by the Raft leader of everybody, and the answer of those in the same term. */
+  /**
+   * The Raft leader's request to all members to confirm its leadership, and the reply from members in the same term.
+   */
   | { readonly kind: 'confirm'; readonly round: number; readonly term: number }
   | { readonly kind: 'confirmed'; readonly round: number; readonly term: number }
-  /** A follower's linearizable read, and the index to wait for. */
+  /** A follower's linearizable read request, and the reply with the index to wait for. */
   | { readonly kind: 'read'; readonly id: number }
   | { readonly kind: 'read-at'; readonly id: number; readonly index: number }
-  /** To a member that does not know yet that it was taken out of the group. */
+  /** Notifies a member that it has been removed from the group. */
   | { readonly kind: 'removed' }
-  /** Region reports on their way from PD's leader to the followers. */
+  /** Region reports replicated from the PD leader to its followers. */
   | { readonly kind: 'regions'; readonly reports: readonly RegionReport[] };
 
 const KINDS = ['raft', 'leave-lead', 'confirm', 'confirmed', 'read', 'read-at', 'removed', 'regions'];
 
-/** Is this a message of ours? Only the frame is checked: members trust each other. */
+/** Checks whether a value is a peer message. Only the envelope is validated, because members trust each other. */
 export function isPeerMessage(value: unknown): value is PeerMessage {
   if (typeof value !== 'object' || value === null) return false;
   const { from, kind } = value as { from?: unknown; kind?: unknown };

@@ -5,21 +5,24 @@ import { isPeerMessage, type PeerBody, type PeerMessage } from './peer-messages.
 export interface PeersOptions {
   readonly self: Member;
   readonly members: readonly Member[];
-  /** Wait between two attempts to connect. */
+  /** Delay between connection attempts. */
   readonly retryMs: number;
   readonly onMessage: (message: PeerMessage) => void;
   readonly onUp: (name: string) => void;
   readonly onUnreachable: (name: string) => void;
 }
 
-/** The links to the other members: one that we dial for what we say, and theirs for what they say. */
+/**
+ * Connections to the other members. Each member sends on the connections that it dials and receives on those that it
+ * accepts.
+ */
 export interface Peers {
   readonly others: readonly string[];
   send(to: string, body: PeerBody): void;
   close(): Promise<void>;
 }
 
-/** @throws if the peer address is taken */
+/** @throws If the peer address is already in use. */
 export async function openPeers({
   self,
   members,

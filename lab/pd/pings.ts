@@ -3,13 +3,13 @@ import type { Member } from './members.js';
 
 export interface PingsOptions {
   readonly self: Member;
-  /** The group as it is now. */
+  /** Returns the current group members. */
   readonly members: () => readonly Member[];
-  /** PD gives each member 3 s, so one frozen member makes `/health` as slow. */
+  /** Ping timeout. PD allows each member 3 s, so one frozen member delays `/health` by that long. */
   readonly withinMs: number;
 }
 
-/** Asks every member at once whether it answers, and returns the names of those that do. */
+/** Creates a function that pings all members concurrently and returns the names of those that respond. */
 export function createPings({ self, members, withinMs }: PingsOptions): () => Promise<ReadonlySet<string>> {
   const agent = new Agent({ keepAlive: true, maxSockets: 4 });
   return async () => {

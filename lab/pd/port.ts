@@ -6,18 +6,18 @@ export interface PortOptions {
   readonly host: string;
   readonly port: number;
   readonly http: HttpServer;
-  /** Takes a connection of gRPC, unread. */
+  /** Receives a gRPC connection with its data still unread. */
   readonly grpc: (socket: Socket) => void;
-  /** Until then connections are accepted and left alone, as etcd does before it has joined. */
+  /** Until this resolves, connections are accepted but not served, as etcd does before it has joined. */
   readonly opens: Promise<void>;
 }
 
-/** The one port of PD: HTTP and gRPC side by side. */
+/** PD's single client port, which serves both HTTP and gRPC. */
 export interface ClientPort {
   close(): void;
 }
 
-/** @throws the error of `listen(2)`, most of all EADDRINUSE */
+/** @throws The error from `listen(2)`, usually EADDRINUSE. */
 export async function openClientPort({ host, port, http, grpc, opens }: PortOptions): Promise<ClientPort> {
   const open = new Set<Socket>();
   const server = createServer({ pauseOnConnect: true }, (socket) => {

@@ -1,21 +1,29 @@
 import { performance } from 'node:perf_hooks';
 import type { ProcessView } from './view.js';
 
-/** Wall clock, unix ms. */
+/** Returns the wall-clock time in Unix milliseconds. */
 export const wallMs = (): number => Date.now();
 
-/** A wall clock that is off by more was set, or the machine slept: the monotonic one stands still then. */
+/**
+ * Maximum drift between the wall and monotonic clocks. More drift means that the wall clock was set, or that the
+ * machine slept, which stops the monotonic clock.
+ */
 const MAX_DRIFT_MS = 10;
 let originMs = performance.timeOrigin;
 
-/** Wall clock in ns, as exact as the platform gives it; PD's timestamps have nine decimals. */
+/**
+ * Returns the wall-clock time in nanoseconds, as precisely as the platform allows. PD's timestamps have nine decimals.
+ */
 export function wallNs(): bigint {
   const sinceMs = performance.now();
   if (Math.abs(wallMs() - originMs - sinceMs) > MAX_DRIFT_MS) originMs = wallMs() - sinceMs;
   return BigInt(Math.round((originMs + sinceMs) * 1000)) * 1000n;
 }
 
-/** What this process costs and since when it runs. Every request has a view, and only metrics read its costs. */
+/**
+ * Returns the start time and resource usage of this process. Usage is read lazily, because every request builds a view
+ * but only metrics need it.
+ */
 export function processView(dataDir: string): ProcessView {
   return {
     startedAt: performance.timeOrigin / 1000,

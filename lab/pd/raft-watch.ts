@@ -2,9 +2,9 @@ import type { Stage } from './forwarding.js';
 import type { Group } from './group.js';
 import type { Log } from './log.js';
 
-/** Notices how far a member has come in its group since it started, and changes of the Raft leader. */
+/** Tracks a member's start-up progress in its group, and changes of Raft leader. */
 export class RaftWatch {
-  /** Resolves once a Raft leader was heard of; until then etcd answers nobody. */
+  /** Resolves once a Raft leader is known. Until then, etcd responds to no requests. */
   readonly joined: Promise<void>;
   readonly #log: Log;
   #onJoined: () => void = () => undefined;
@@ -27,7 +27,7 @@ export class RaftWatch {
     return this.#leaderChanges;
   }
 
-  /** To be called after every change in the group. */
+  /** Updates the tracked state. Call this after every change in the group. */
   look({ raft, state }: Group): void {
     if (raft.leader === null) return;
     this.#onJoined();

@@ -3,14 +3,14 @@ import type { PeerBody, PeerMessage } from './peer-messages.js';
 
 export interface ReadsOptions {
   readonly raft: RaftMember;
-  /** The other members of the group as it is now. */
+  /** Returns the other current members of the group. */
   readonly others: () => readonly string[];
   readonly send: (to: string, body: PeerBody) => void;
-  /** Monotonic. */
+  /** Monotonic clock. */
   readonly nowMs: () => number;
 }
 
-/** A round whose answers were lost for so long is of no use to anyone: whoever waits has asked again. */
+/** Age at which an unanswered confirmation round is discarded. By then, any waiting reader has retried. */
 const FORGET_ROUND_MS = 10_000;
 
 interface Round {
@@ -27,15 +27,18 @@ interface PendingRead {
   index: number | null;
 }
 
-/** A majority agreed, some time after `askedAtMs`, that this member leads; everything up to `index` is committed. */
+/**
+ * Confirmation by a majority, at some time after `askedAtMs`, that this member is the leader. All entries up to `index`
+ * are committed.
+ */
 export interface Confirmed {
   readonly askedAtMs: number;
   readonly index: number;
 }
 
 /**
- * Linearizable reads as etcd does them: the Raft leader asks everybody whether it still leads, a follower asks the
- * leader. While a majority is away the question stays open, which is why such reads hang.
+ * Linearizable reads, implemented as in etcd. The Raft leader confirms its leadership with all members, and a follower
+ * queries the leader. Without a quorum there is no confirmation, so these reads hang.
  */
 export class Reads {
   readonly #options: ReadsOptions;
@@ -48,7 +51,7 @@ export class Reads {
     this.#options = options;
   }
 
-  /** Asks once. Never answered if this member does not lead, or if no majority is there. */
+  /** Runs one leadership confirmation round. Never resolves if this member is not the leader or has no quorum. */
   confirm(): Promise<Confirmed> {
     const { raft, others, send, nowMs } = this.#options;
     const round = this.#next++;
@@ -62,12 +65,15 @@ export class Reads {
         done,
       });
       for (const name of others()) send(name, { kind: 'confirm', round, term: raft.term });
-      // A group of one needs nobody else.
+      // A single-member group already has its majority.
       this.#close(round);
     });
   }
 
-  /** Resolves when this member's state is at least as new as the group's was at the call; `false` after `withinMs`. */
+  /**
+   * Resolves to `true` once this member's state is at least as recent as the group's was at the time of the call.
+   * Resolves to `false` after `withinMs`.
+   */
   read(withinMs: number): Promise<boolean> {
     const id = this.#next++;
     return new Promise((resolve) => {
@@ -81,7 +87,7 @@ export class Reads {
     });
   }
 
-  /** Asks again what is still open, of whoever leads now. To be called on every tick and after every change. */
+  /** Retries pending reads against the current leader. Call this on every tick and after every change. */
   retry(): void {
     const { raft, nowMs } = this.#options;
     for (const [round, { term, startedMs }] of this.#rounds) {
@@ -107,8 +113,9 @@ export class Reads {
   }
 
   /**
-   * A leader knows what is committed once it committed something of its own term; the core says so with its first read
-   * index. After that the answers of this round count, not the core's lease.
+   * Checks whether this member can confirm reads. A leader knows the commit index only after committing an entry in its
+   * own term, which the Raft core signals with its first read index. After that, reads rely on each round's responses,
+   * not on the core's lease.
    */
   #mayConfirm(): boolean {
     const { raft } = this.#options;
@@ -129,7 +136,7 @@ export class Reads {
     this.#close(round);
   }
 
-  /** If a majority agreed. */
+  /** Completes the round if a majority has confirmed. */
   #close(round: number): void {
     const open = this.#rounds.get(round);
     if (open === undefined || open.agreed.size * 2 <= this.#options.others().length + 1) return;

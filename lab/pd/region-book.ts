@@ -4,11 +4,14 @@ import { RegionSync, type RegionSyncOptions } from './region-sync.js';
 import { type Acceptance, RegionCache } from './regions.js';
 
 export interface RegionBookOptions extends Omit<RegionSyncOptions, 'all'> {
-  /** Folder of the member. */
+  /** The member's data directory. */
   readonly dir: string;
 }
 
-/** The regions as one member knows them: in memory, on its disk, and told to the others while it leads. */
+/**
+ * One member's region data. It is cached in memory, persisted to disk, and replicated to the followers while this
+ * member is the leader.
+ */
 export class RegionBook {
   readonly cache = new RegionCache();
   readonly #disk: RegionDisk;
@@ -19,12 +22,12 @@ export class RegionBook {
     this.#sync = new RegionSync({ others, send, all: () => this.cache.all() });
   }
 
-  /** Takes over what the member knew when it ended. */
+  /** Loads the regions that the member persisted before it last stopped. */
   async load(): Promise<void> {
     this.cache.load(await this.#disk.load());
   }
 
-  /** A store reported to this leader. */
+  /** Handles a region heartbeat that a store sent to this leader. */
   hear(report: RegionReport): Acceptance {
     const acceptance = this.cache.accept(report);
     if (!acceptance.accepted) return acceptance;
@@ -33,30 +36,30 @@ export class RegionBook {
     return acceptance;
   }
 
-  /** The leader told this follower. */
+  /** Applies reports that the leader replicated to this follower. */
   copy(reports: readonly RegionReport[]): void {
     const moved = reports.map((report) => this.cache.accept(report)).some((each) => each.accepted && each.moved);
     if (moved) this.#disk.touch();
   }
 
-  /** The first region of a cluster, which no store reported yet. */
+  /** Adds the first region of a new cluster, which no store has reported yet. */
   begin(region: Region): void {
     this.cache.load([region]);
     this.#sync.pass(bareReport(region));
     this.#disk.touch();
   }
 
-  /** Everything, for a follower that may have nothing. */
+  /** Sends all regions to a follower whose cache may be empty. */
   fill(to: string): void {
     this.#sync.fill(to);
   }
 
-  /** Tells nobody any more what is still to be told. */
+  /** Discards the reports that have not yet been sent to followers. */
   hush(): void {
     this.#sync.stop();
   }
 
-  /** Writes what is still to be written. */
+  /** Flushes pending writes to disk. */
   async close(): Promise<void> {
     this.hush();
     await this.#disk.close();

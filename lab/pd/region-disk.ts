@@ -2,11 +2,14 @@ import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Region } from './model.js';
 
-/** PD writes its regions this often at most; what a crash loses, the next heartbeats bring back. */
+/** Minimum interval between writes of the regions to disk. The next heartbeats restore anything lost in a crash. */
 const SAVE_MS = 3_000;
 const FILE = 'regions.json';
 
-/** The places of the regions on this member's disk, so that a cold start knows them before any store speaks. */
+/**
+ * Persists region metadata on this member's disk, so that regions are known after a cold start before any store
+ * reports.
+ */
 export class RegionDisk {
   readonly #dir: string;
   readonly #regions: () => readonly Region[];
@@ -18,7 +21,10 @@ export class RegionDisk {
     this.#regions = options.regions;
   }
 
-  /** None without a readable file: the regions then come from heartbeats. */
+  /**
+   * Loads the saved regions. Returns an empty list if the file is unreadable, in which case heartbeats supply the
+   * regions.
+   */
   async load(): Promise<Region[]> {
     try {
       return JSON.parse(await readFile(join(this.#dir, FILE), 'utf8')) as Region[];
@@ -27,7 +33,7 @@ export class RegionDisk {
     }
   }
 
-  /** Range, peers or leader of a region changed. */
+  /** Schedules a save. Call this when a region's range, peers or leader change. */
   touch(): void {
     this.#timer ??= setTimeout(() => {
       this.#timer = undefined;
@@ -35,7 +41,7 @@ export class RegionDisk {
     }, SAVE_MS);
   }
 
-  /** Writes what is still to be written. */
+  /** Flushes pending writes to disk. */
   async close(): Promise<void> {
     const due = this.#timer !== undefined;
     clearTimeout(this.#timer);

@@ -1,5 +1,8 @@
 const GIB = 2 ** 30;
-/** Weight of the free space in the score, and the free GiB below which a store counts as nearly full (PD: v2 formula). */
+/**
+ * Constants of PD's v2 formula: the weight of free space in the score, and the free GiB below which a store counts as
+ * nearly full.
+ */
 const SPACE_WEIGHT = 256;
 const NEARLY_FULL_GIB = 50;
 const NEARLY_FULL_SHARE = 0.2;
@@ -12,8 +15,8 @@ export interface SpaceOfStore {
 }
 
 /**
- * How full a store is to PD's balancer (PD: `StoreInfo.regionScoreV2`, weight 1). Without the store's own numbers it is
- * the size of its regions.
+ * Computes the score by which PD's balancer measures how full a store is (PD: `StoreInfo.regionScoreV2`, with weight
+ * 1). If the store has reported no disk statistics, the score is the size of its regions.
  */
 export function regionScore({ capacity, available, regionSize }: SpaceOfStore): number {
   const [all, free] = [capacity / GIB, available / GIB];

@@ -1,20 +1,21 @@
 import type { RegionReport } from './model.js';
 import type { PeerBody } from './peer-messages.js';
 
-/** Reports of one batch leave together after this time; a follower may be behind by it. */
+/** Time for which reports are batched before sending. A follower may lag by this much. */
 const BATCH_MS = 100;
 const REPORTS_PER_MESSAGE = 200;
 
 export interface RegionSyncOptions {
   readonly others: readonly string[];
   readonly send: (to: string, body: PeerBody) => void;
-  /** All reports, for a follower that has none. */
+  /** Returns all reports, for filling a follower's empty cache. */
   readonly all: () => readonly RegionReport[];
 }
 
 /**
- * Keeps the followers' region caches warm, outside of Raft (PD: `syncer`). A follower that takes over knows the regions
- * at once. Loss does no harm: the next heartbeat of the region brings it again, a new link brings everything.
+ * Keeps the followers' region caches warm outside Raft (PD: `syncer`), so that a new leader knows the regions
+ * immediately. Lost messages are harmless, because a region is resent on its next heartbeat and a new connection
+ * triggers a full sync.
  */
 export class RegionSync {
   readonly #options: RegionSyncOptions;
@@ -25,13 +26,13 @@ export class RegionSync {
     this.#options = options;
   }
 
-  /** A report was accepted by the leader. */
+  /** Queues a report that the leader accepted. */
   pass(report: RegionReport): void {
     this.#changed.set(report.region.id, report);
     this.#timer ??= setTimeout(() => this.#flush(), BATCH_MS);
   }
 
-  /** A follower came into reach of the leader, or the leader is new. */
+  /** Sends all regions to a follower. Call this when a follower connects or this member becomes the leader. */
   fill(to: string): void {
     this.#send(to, this.#options.all());
   }

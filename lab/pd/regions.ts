@@ -1,13 +1,13 @@
 import { bareReport, type Region, type RegionReport } from './model.js';
 
-/** `stale` gives PD's text. */
+/** Result of applying a region heartbeat. `stale` contains PD's error message. */
 export type Acceptance =
   | { readonly accepted: true; readonly moved: boolean }
   | { readonly accepted: false; readonly stale: string };
 
 /**
- * PD's picture of the regions. It believes what leaders say, by epoch and term only: a region whose leader is silent
- * keeps its last leader and its last down and pending peers, however old they are.
+ * PD's cache of regions. It trusts reports from region leaders and checks only their epoch and term. If a leader stops
+ * reporting, the region keeps its last known leader, down peers and pending peers indefinitely.
  */
 export class RegionCache {
   readonly #reports = new Map<number, RegionReport>();
@@ -18,10 +18,10 @@ export class RegionCache {
   }
 
   /**
-   * Takes a heartbeat over, unless what is known is newer (PD: `PreCheckPutRegion`). Equal epochs replace. Regions that
-   * the new range overlaps are dropped; they come back when their leaders report.
+   * Applies a heartbeat unless the cached data is newer (PD: `PreCheckPutRegion`). A report with an equal epoch
+   * replaces the cached one. Regions that overlap the new range are dropped until their leaders report again.
    *
-   * `moved` says whether range, peers or leader changed, so that the change is worth keeping.
+   * In the result, `moved` is true if the range, peers or leader changed, which makes the change worth persisting.
    */
   accept(report: RegionReport): Acceptance {
     const origin = this.#reports.get(report.region.id);
@@ -34,12 +34,12 @@ export class RegionCache {
     return { accepted: true, moved: origin === undefined || overlapped.length > 0 || hasMoved(origin, report) };
   }
 
-  /** Takes regions over from disk: without leader, and without questions. */
+  /** Adds regions loaded from disk, with no leader and no staleness checks. */
   load(regions: readonly Region[]): void {
     for (const region of regions) this.#put(bareReport(region));
   }
 
-  /** Until its leader reports again, the region is unknown. */
+  /** Drops a region until its leader reports again. */
   forget(id: number): void {
     this.#reports.delete(id);
     this.#inKeyOrder = null;
@@ -49,24 +49,26 @@ export class RegionCache {
     return this.#reports.get(id);
   }
 
-  /** The region that holds `key` (upper-case hex). */
+  /** Returns the region that contains `key` (upper-case hex). */
   at(key: string): RegionReport | undefined {
     return this.all().find(({ region }) => region.startKey <= key && (region.endKey === '' || key < region.endKey));
   }
 
-  /** In key order. */
+  /** Returns all regions in key order. */
   all(): readonly RegionReport[] {
     this.#inKeyOrder ??= [...this.#reports.values()].sort((a, b) => (a.region.startKey < b.region.startKey ? -1 : 1));
     return this.#inKeyOrder;
   }
 
-  /** The regions that touch `[startKey, endKey)` in key order; `limit` 0 or less means all. */
+  /**
+   * Returns the regions that overlap `[startKey, endKey)`, in key order. A `limit` of 0 or less returns all of them.
+   */
   scan(range: { readonly startKey: string; readonly endKey: string; readonly limit: number }): RegionReport[] {
     const found = this.all().filter(({ region }) => overlaps(region, range));
     return range.limit > 0 ? found.slice(0, range.limit) : found;
   }
 
-  /** The regions with a peer on `storeId`. */
+  /** Returns the regions with a peer on `storeId`. */
   onStore(storeId: number): RegionReport[] {
     return this.all().filter(({ region }) => region.peers.some((peer) => peer.storeId === storeId));
   }
@@ -81,7 +83,9 @@ export class RegionCache {
   }
 }
 
-/** Key ranges that no known region covers, as pairs of keys; none at all if there are no regions. */
+/**
+ * Returns the key ranges that no known region covers, as pairs of keys. Returns an empty list if there are no regions.
+ */
 export function holesIn(regions: RegionCache): [string, string][] {
   const holes: [string, string][] = [];
   let covered = '';
@@ -94,7 +98,10 @@ export function holesIn(regions: RegionCache): [string, string][] {
   return holes;
 }
 
-/** Share of the regions, overall and on each store, that a leader reported since they were loaded. */
+/**
+ * Returns the fraction of regions that a leader has reported since they were loaded. The result is the minimum of the
+ * overall and per-store fractions.
+ */
 export function reportedShare(regions: RegionCache): number {
   const all = regions.all();
   const stores = new Set(all.flatMap(({ region }) => region.peers.map(({ storeId }) => storeId)));

@@ -18,12 +18,14 @@ export interface ReignOptions {
   readonly send: Peers['send'];
   readonly log: Log;
   readonly scene: TenureOptions['scene'];
-  /** This member begins to serve as PD's leader, or ceases to. */
+  /** Called when this member starts or stops serving as the PD leader. */
   readonly onBegin: () => void;
   readonly onEnd: () => void;
 }
 
-/** Carries out what {@link Leadership} wishes, and keeps the {@link Tenure} of a member while it serves. */
+/**
+ * Executes the decisions of {@link Leadership}, and owns the {@link Tenure} while this member serves as the PD leader.
+ */
 export class Reign {
   readonly #options: ReignOptions;
   readonly #leadership: Leadership;
@@ -37,27 +39,30 @@ export class Reign {
     this.#leadership = new Leadership(options);
   }
 
-  /** Null unless this member serves. */
+  /** `null` unless this member is serving as the PD leader. */
   get tenure(): Tenure | null {
     return this.#tenure;
   }
 
-  /** The cluster version when the present leader came: PD's followers read the settings only then. */
+  /** Cluster version at the last leader change. PD followers reload settings only at that point. */
   get knownClusterVersion(): string {
     return this.#knownClusterVersion;
   }
 
-  /** Does this member serve right now? Looks at the clock, so a lease that ran out unnoticed counts. */
+  /**
+   * Checks whether this member is currently serving as the PD leader. Reads the clock, so it detects a lease that has
+   * expired since the last tick.
+   */
   serves(): boolean {
     return this.#tenure !== null && this.#leadership.serves(this.#sight());
   }
 
-  /** PD's leader as this member knows it. */
+  /** Returns the PD leader as known to this member. */
   leader(): string | null {
     return this.#leadership.named(this.#sight());
   }
 
-  /** To be called on every tick and after every change in the group. */
+  /** Re-evaluates leadership. Call this on every tick and after every change in the group. */
   think(): void {
     const sight = this.#sight();
     this.#noticeTenure(this.#leadership.serves(sight));
@@ -65,7 +70,7 @@ export class Reign {
     this.#carryOut(this.#leadership.wish(sight), sight);
   }
 
-  /** A majority confirmed the leadership: the lease is good for its full time again. */
+  /** Renews the lease for its full duration after a majority has confirmed leadership. */
   renewed({ askedAtMs }: Confirmed): void {
     this.#leadership.renewed(askedAtMs);
   }
@@ -127,7 +132,10 @@ export class Reign {
     this.#attempt({ kind: 'take-lead', key }, () => this.#leadership.took(key, askedAtMs));
   }
 
-  /** One at a time: until a proposal is applied, the next look would wish the same again. A lost one waits for a tick. */
+  /**
+   * Proposes one command at a time, because the same decision would be repeated until the proposal is applied. A lost
+   * proposal is retried on the next tick.
+   */
   #attempt(command: Command, done: () => void = () => undefined): void {
     if (this.#busy) return;
     this.#busy = true;

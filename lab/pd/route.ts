@@ -5,43 +5,50 @@ import type { Command } from './state.js';
 import type { PdView } from './view.js';
 
 /**
- * Who answers: `own` any member by itself; `leader` the leader, to which followers forward; `config` any member, with
- * the leader's help.
+ * The member that serves a route.
+ *
+ * - `own`: any member, by itself.
+ * - `leader`: the leader, to which followers forward the request.
+ * - `config`: any member, using data fetched from the leader.
  */
 export type Scope = 'own' | 'leader' | 'config';
 
 /**
- * What must be known or done before the answer: `pings` of all members, a linearizable `read` of the group's state, a
- * Raft `leader` and a read (etcd's own health), a `transfer` of the leadership. `cluster` answers only once a store
- * joined, and only on the leader.
+ * Prerequisite for serving a route.
+ *
+ * - `pings`: ping all members.
+ * - `read`, `raft-read`: a linearizable read of the group's state.
+ * - `raft-health`: a Raft leader and a read (etcd's own health check).
+ * - `transfer`: a leadership transfer.
+ * - `cluster`: this member is the leader and a store has joined.
  */
 export type Need = 'nothing' | 'pings' | 'read' | 'raft-health' | 'raft-read' | 'transfer' | 'cluster';
 
 export type Method = 'GET' | 'POST' | 'DELETE';
 
-/** One request as the routes see it. */
+/** An HTTP request as passed to route handlers. */
 export interface Ask {
   readonly method: string;
   readonly path: string;
   readonly query: URLSearchParams;
-  /** `''` for a request without one. */
+  /** `''` if the request has no body. */
   readonly body: string;
 }
 
-/** What a request changes, and what it is told when that went through. */
+/** The changes that a request makes, and the response to send once they succeed. */
 export interface Change {
-  /** For the group's log, in this order. */
+  /** Commands to append to the Raft log, in order. */
   readonly commands: readonly Command[];
-  /** For the leader's memory. */
+  /** Pauses to apply in the leader's memory. */
   readonly pauses?: readonly PauseOrder[];
-  /** Regions that the leader forgets until their own leaders report again. */
+  /** Regions to drop from the PD leader's cache until their own leaders report again. */
   readonly forgottenRegions?: readonly number[];
-  /** For the leader's memory. */
+  /** Operators to start or cancel in the leader's memory. */
   readonly operators?: readonly OperatorOrder[];
-  /** PD's own words if an operator cannot be, or if the group does not take a command. */
+  /** PD's response if an operator is refused or a command fails to commit. */
   readonly refusedAnswer?: Answer;
   readonly answer: Answer;
-  /** The status of the complaint when the group does not take a command; PD has 500 nearly everywhere. */
+  /** HTTP status of the error returned when a command fails to commit. PD uses 500 almost everywhere. */
   readonly lostStatus?: number;
 }
 
@@ -52,7 +59,9 @@ export interface Route {
   readonly path: RegExp;
   readonly scope: Scope;
   readonly need: Need;
-  /** Takes the parts that `path` caught. Pure: a change is only described. */
+  /**
+   * Handles the request, given the capture groups of `path`. It is pure, so it describes a change without applying it.
+   */
   readonly answer: (view: PdView, ask: Ask, caught: readonly string[]) => Outcome;
 }
 
@@ -63,27 +72,27 @@ export function isChange(outcome: Outcome): outcome is Change {
   return 'commands' in outcome;
 }
 
-/** A read that any member answers by itself. */
+/** Defines a read route that any member serves by itself. */
 export function own(path: string, answer: Route['answer']): Route {
   return { method: 'GET', path: exactly(path), scope: 'own', need: 'nothing', answer };
 }
 
-/** A read that the leader answers, with or without stores. */
+/** Defines a read route that the leader serves even if no store has joined. */
 export function onLeader(path: string, answer: Route['answer']): Route {
   return { method: 'GET', path: exactly(path), scope: 'leader', need: 'nothing', answer };
 }
 
-/** A read that the leader answers once a store joined. */
+/** Defines a read route that the leader serves once a store has joined. */
 export function ofCluster(path: string, answer: Route['answer']): Route {
   return { method: 'GET', path: exactly(path), scope: 'leader', need: 'cluster', answer };
 }
 
-/** A change that the leader makes, with or without stores. */
+/** Defines a write route that the leader serves even if no store has joined. */
 export function changeOnLeader(method: 'POST' | 'DELETE', path: string, answer: Route['answer']): Route {
   return { method, path: exactly(path), scope: 'leader', need: 'nothing', answer };
 }
 
-/** A change that the leader makes once a store joined. */
+/** Defines a write route that the leader serves once a store has joined. */
 export function changeOfCluster(method: 'POST' | 'DELETE', path: string, answer: Route['answer']): Route {
   return { method, path: exactly(path), scope: 'leader', need: 'cluster', answer };
 }

@@ -17,7 +17,7 @@ import { SCHEDULER_ROUTES } from './routes/schedulers.js';
 import { STORE_ROUTES } from './routes/stores.js';
 import type { PdView } from './view.js';
 
-/** Everything that this stand-in of PD answers. */
+/** All routes that the PD simulator serves. */
 export const PD_ROUTES: readonly Route[] = [
   ...MEMBER_ROUTES,
   ...CLUSTER_ROUTES,
@@ -27,14 +27,14 @@ export const PD_ROUTES: readonly Route[] = [
   ...CONFIG_ROUTES,
 ];
 
-/** A request with its route, or the answer of a server that has none. */
+/** The route that matches a request, or the response to send if none matches. */
 export type Found =
   | { readonly route: Route; readonly caught: readonly string[] }
   | { readonly route: null; readonly scope: 'own' | 'leader'; readonly answer: Answer };
 
 /**
- * The route of a request. Followers forward what they do not know, too, so even a 404 has a scope: below `/pd` it is the
- * leader's to say, elsewhere it is etcd's.
+ * Finds the route for a request. Followers also forward unknown paths, so even a 404 has a scope. The leader responds
+ * for paths under `/pd`, and the local etcd responds for all others.
  */
 export function findRoute({ method, path }: Pick<Ask, 'method' | 'path'>): Found {
   const here = PD_ROUTES.filter((route) => route.path.test(path));
@@ -45,7 +45,7 @@ export function findRoute({ method, path }: Pick<Ask, 'method' | 'path'>): Found
   return { route: null, scope, answer: method === 'OPTIONS' ? empty() : METHOD_NOT_ALLOWED };
 }
 
-/** The answer of a member that serves this route itself, or the change that must come first. */
+/** Serves a route on this member. Returns the response, or the change to apply before responding. */
 export function answerHere(view: PdView, found: Found, ask: Ask): Outcome {
   if (found.route === null) return found.answer;
   const { route, caught } = found;
@@ -55,7 +55,7 @@ export function answerHere(view: PdView, found: Found, ask: Ask): Outcome {
   return route.answer(view, ask, caught);
 }
 
-/** Only a leader runs the cluster, and only once a store joined. */
+/** Checks whether cluster routes are available, which requires being the leader and having a store that has joined. */
 function servesCluster(view: PdView): boolean {
   return view.isLeader && view.state.bootstrappedAtNs !== null;
 }
@@ -64,7 +64,7 @@ function caughtBy(route: Route, path: string): string[] {
   return (route.path.exec(path)?.slice(1) ?? []).map(unescaped);
 }
 
-/** A part that is no valid escape stays as it is. */
+/** Decodes a path segment, leaving it unchanged if it has an invalid escape. */
 function unescaped(part: string): string {
   try {
     return decodeURIComponent(part);

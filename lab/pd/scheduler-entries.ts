@@ -1,18 +1,21 @@
-/** A scheduler as PD keeps it in its configuration (PD: `schedulers-v2`). */
+/** A scheduler as stored in PD's configuration (PD: `schedulers-v2`). */
 export interface SchedulerEntry {
   /** PD's internal name, see {@link schedulerName}. */
   readonly type: string;
-  /** A default scheduler that somebody removed stays in the configuration, disabled. */
+  /** True for a default scheduler that was removed. Such a scheduler stays in the configuration. */
   readonly disable: boolean;
-  /** The stores of an evict or grant scheduler, in the order in which they were added; the slow store that is held. */
+  /**
+   * The stores of an evict or grant scheduler, in the order in which they were added. For evict-slow-store, this is the
+   * evicted store.
+   */
   readonly storeIds?: readonly number[];
-  /** Leaders that an evict scheduler, or balance-leader, moves at a time, where somebody set it. */
+  /** Number of leaders that an evict scheduler or balance-leader moves per batch, if explicitly set. */
   readonly batch?: number;
-  /** How long a slow store is held at least, where somebody set it. */
+  /** Minimum duration of a slow store's eviction, if explicitly set. */
   readonly recoverySeconds?: number;
 }
 
-/** The schedulers that PD makes by itself, in the order of its configuration. */
+/** The schedulers that PD creates by default, in configuration order. */
 export const DEFAULT_SCHEDULERS: readonly SchedulerEntry[] = [
   'balance-region',
   'balance-leader',
@@ -21,11 +24,11 @@ export const DEFAULT_SCHEDULERS: readonly SchedulerEntry[] = [
   'evict-stopping-store',
 ].map((type) => ({ type, disable: false }));
 
-/** The two kinds that take stores, one entry for all of them. */
+/** The two schedulers that take store IDs. Each has a single entry for all of its stores. */
 export const STORE_SCHEDULERS = ['evict-leader-scheduler', 'grant-leader-scheduler'] as const;
 export type StoreSchedulerName = (typeof STORE_SCHEDULERS)[number];
 
-/** Kinds that need no argument, by the name that the API has for them. */
+/** API names of the schedulers that take no arguments. */
 const PLAIN_SCHEDULERS = [
   'balance-leader-scheduler',
   'balance-region-scheduler',
@@ -39,12 +42,12 @@ const PLAIN_SCHEDULERS = [
   'shuffle-region-scheduler',
 ];
 
-/** The name in the API, which differs in one case from the type plus `-scheduler`. */
+/** Returns the API name of a scheduler type. This is the type plus `-scheduler`, except for `hot-region`. */
 export function schedulerName(type: string): string {
   return type === 'hot-region' ? 'balance-hot-region-scheduler' : `${type}-scheduler`;
 }
 
-/** The type behind a name of the API. */
+/** Returns the scheduler type for an API name. */
 export function schedulerType(name: string): string {
   return name === 'balance-hot-region-scheduler' ? 'hot-region' : name.replace(/-scheduler$/, '');
 }
@@ -57,12 +60,12 @@ export function isStoreScheduler(name: string): name is StoreSchedulerName {
   return (STORE_SCHEDULERS as readonly string[]).includes(name);
 }
 
-/** The entry of a scheduler that runs; a disabled one does not. */
+/** Returns the entry of the named scheduler, or `undefined` if it is missing or disabled. */
 export function runningEntry(entries: readonly SchedulerEntry[], name: string): SchedulerEntry | undefined {
   return entries.find(({ type, disable }) => !disable && schedulerName(type) === name);
 }
 
-/** The entries with this one instead of the one of its type, or behind the others. */
+/** Replaces the entry of the same type, or appends the entry if there is none. */
 export function replacedEntry(entries: readonly SchedulerEntry[], entry: SchedulerEntry): SchedulerEntry[] {
   const known = entries.some(({ type }) => type === entry.type);
   return known ? entries.map((each) => (each.type === entry.type ? entry : each)) : [...entries, entry];

@@ -3,7 +3,7 @@ import { goKind } from './go-json.js';
 import type { SettingValue } from './setting-value.js';
 import type { SectionName } from './settings.js';
 
-/** A value that PD takes, in the form in which it shows it, or PD's complaint. */
+/** An accepted value in the form that PD displays, or PD's error message. */
 export type Taken =
   | { readonly ok: true; readonly value: SettingValue }
   | { readonly ok: false; readonly fault: string };
@@ -11,12 +11,12 @@ export type Taken =
 export interface Offer {
   readonly section: SectionName;
   readonly name: string;
-  /** PD's default, whose form tells the type. */
+  /** PD's default value, from which the setting's type is inferred. */
   readonly known: SettingValue;
   readonly value: unknown;
 }
 
-/** Go's names of the structs, as they stand in its complaints (PD: `server/config`). */
+/** Go struct names as they appear in error messages (PD: `server/config`). */
 const STRUCTS: Readonly<Record<SectionName, string>> = {
   schedule: 'ScheduleConfig',
   replication: 'ReplicationConfig',
@@ -24,7 +24,7 @@ const STRUCTS: Readonly<Record<SectionName, string>> = {
   log: 'Config',
 };
 
-/** Numbers that may have decimals; every other one is a whole number from 0 on. */
+/** Floating-point settings. All other numeric settings are non-negative integers. */
 const FLOATS = [
   'tolerant-size-ratio',
   'low-space-ratio',
@@ -35,7 +35,7 @@ const FLOATS = [
   'gc-tuner-threshold',
 ];
 
-/** Reads a value as Go's JSON decoder does with PD's field of that name. */
+/** Parses a value as Go's JSON decoder would for the PD config field of that name. */
 export function takeSetting(offer: Offer): Taken {
   const { known } = offer;
   if (typeof known === 'number') return takeNumber(offer);
@@ -52,7 +52,7 @@ function takeNumber({ section, name, value }: Offer): Taken {
   return fault(`json: cannot unmarshal ${got} into Go struct field ${STRUCTS[section]}.${name} of type ${type}`);
 }
 
-/** PD's booleans are text (Go: the tag `,string`). */
+/** Parses a boolean. PD encodes booleans as strings (Go's `,string` tag). */
 function takeBoolean(value: unknown): Taken {
   if (value === 'true' || value === 'false') return { ok: true, value };
   const tried = typeof value === 'string' ? JSON.stringify(value) : 'unquoted value';
@@ -67,7 +67,7 @@ function takeDuration(value: unknown): Taken {
     : { ok: true, value: goDuration(BigInt(Math.round(nanos))) };
 }
 
-/** `location-labels` is a list to PD, and one text with commas to its API. */
+/** Parses a string. `location-labels` is a list inside PD, but a comma-separated string in its API. */
 function takeText({ section, name, value }: Offer): Taken {
   if (typeof value === 'string') return { ok: true, value };
   if (name === 'location-labels') return fault('invalid syntax');

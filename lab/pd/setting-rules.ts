@@ -1,14 +1,17 @@
 import type { SettingValue } from './setting-value.js';
 
-/** A section with the new value in it. */
+/** A config section that includes the new value. */
 type Section = Readonly<Record<string, SettingValue>>;
 
-/** PD's words about a section that does not fit together, null if it does (PD: `ScheduleConfig.Validate` and others). */
+/**
+ * Returns PD's error message for an invalid section, or `null` if it is valid (PD: `ScheduleConfig.Validate` and
+ * others).
+ */
 export function sectionFault(section: string, values: Section): string | null {
   return RULES[section]?.(values) ?? null;
 }
 
-/** The levels of PD's log. */
+/** PD's log levels. */
 export const LOG_LEVELS: readonly string[] = ['debug', 'info', 'warn', 'warning', 'error', 'fatal'];
 
 const RULES: Readonly<Record<string, (values: Section) => string | null>> = {

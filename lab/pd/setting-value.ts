@@ -1,9 +1,9 @@
-/** A setting as `/config` shows it: booleans and durations are text. */
+/** A setting value as `/config` shows it. Booleans and durations are strings. */
 export type SettingValue = string | number;
 
-/** A setting that ends by itself. */
+/** A temporary setting that expires automatically. */
 export interface LentSetting {
   readonly value: SettingValue;
-  /** Unix nanoseconds in decimal. */
+  /** Expiry time in Unix nanoseconds, as a decimal string. */
   readonly untilNs: string;
 }

@@ -11,7 +11,7 @@ const KEYS_PER_MIB = 10_000;
 /** The sections that can be changed while PD runs. */
 export type SectionName = 'schedule' | 'replication' | 'pd-server' | 'log';
 
-/** The settings of each section with PD's defaults. The time table of the profile overrides one, see {@link settingsOf}. */
+/** PD's default settings for each section. The timing profile overrides one of them. See {@link settingsOf}. */
 export const SECTIONS: Readonly<Record<SectionName, Readonly<Record<string, SettingValue>>>> = {
   schedule: { ...SCHEDULE_DEFAULTS, 'max-store-down-time': '30m0s', 'halt-scheduling': 'false' },
   replication: REPLICATION_DEFAULTS,
@@ -19,7 +19,7 @@ export const SECTIONS: Readonly<Record<SectionName, Readonly<Record<string, Sett
   log: { level: 'info' },
 };
 
-/** A section as `/config` shows it: defaults, the profile's times, and what somebody set. */
+/** Returns a section as `/config` shows it, merging the defaults, the profile's timings and explicitly set values. */
 export function settingsOf(view: Pick<PdView, 'times' | 'state'>, section: SectionName): Record<string, SettingValue> {
   const set = Object.entries(view.state.settings)
     .filter(([name]) => name.startsWith(`${section}.`))
@@ -29,24 +29,30 @@ export function settingsOf(view: Pick<PdView, 'times' | 'state'>, section: Secti
   return shown({ ...SECTIONS[section], ...known, ...Object.fromEntries(set) });
 }
 
-/** The settings without the one that PD does not show while it is off (Go: `omitempty`). */
+/** Omits `halt-scheduling` while it is off, as PD does (Go: `omitempty`). */
 export function shown(settings: Readonly<Record<string, SettingValue>>): Record<string, SettingValue> {
   const { 'halt-scheduling': halted, ...others } = settings;
   return halted === undefined || halted === 'false' ? others : { ...others, 'halt-scheduling': halted };
 }
 
-/** Regions up to here are merged with a neighbour. Unless somebody sets the keys, they are 10,000 per MiB. */
+/**
+ * Returns the size and key count up to which a region is merged with a neighbour. The key count defaults to 10,000 per
+ * MiB.
+ */
 export function mergeLimits({ settings }: PdState): { readonly mib: number; readonly keys: number } {
   const mib = Number(settings['schedule.max-merge-region-size'] ?? SCHEDULE_DEFAULTS['max-merge-region-size']);
   return { mib, keys: Number(settings['schedule.max-merge-region-keys'] ?? mib * KEYS_PER_MIB) };
 }
 
-/** Replicas that every region should have (PD: `max-replicas`, written into the default placement rule). */
+/**
+ * Returns the number of replicas that every region should have (PD: `max-replicas`, which is written into the default
+ * placement rule).
+ */
 export function maxReplicas(state: PdState): number {
   return Number(state.settings['replication.max-replicas'] ?? REPLICATION_DEFAULTS['max-replicas']);
 }
 
-/** The silences that make a store Disconnected and Down; the second is a setting. */
+/** Returns the heartbeat timeouts after which a store is Disconnected and Down. The Down timeout is configurable. */
 export function silenceOf({ times, state }: Pick<PdView, 'times' | 'state'>): Silence {
   const set = state.settings['schedule.max-store-down-time'];
   const setMs = set === undefined ? null : parseGoDuration(String(set));
@@ -56,7 +62,7 @@ export function silenceOf({ times, state }: Pick<PdView, 'times' | 'state'>): Si
   };
 }
 
-/** The value that a setting has for a while, null if it has none now. */
+/** Returns the temporary (TTL) value of a setting, or `null` if none is in effect. */
 export function lentSetting({ state, nowNs }: Pick<PdView, 'state' | 'nowNs'>, name: string): SettingValue | null {
   const lent = state.lent[name];
   return lent !== undefined && BigInt(lent.untilNs) > nowNs ? lent.value : null;

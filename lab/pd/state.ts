@@ -4,39 +4,42 @@ import { DEFAULT_SCHEDULERS, replacedEntry, type SchedulerEntry } from './schedu
 import type { LentSetting, SettingValue } from './setting-value.js';
 import { lowestVersion } from './versions.js';
 
-/** Who holds the leader key. The lease makes two terms of the same member different keys. */
+/** The holder of the leader key. The lease ID distinguishes two terms of the same member. */
 export interface LeaderKey {
   readonly member: string;
   readonly lease: string;
 }
 
-/** What the members agree on through Raft: PD's part of etcd. Plain JSON. */
+/** The state replicated through Raft, equivalent to PD's data in etcd. It is plain JSON. */
 export interface PdState {
-  /** uint64 in decimal; null only before the first leader of all named the cluster. */
+  /** A uint64 as a decimal string. `null` only until the very first leader assigns the cluster ID. */
   readonly clusterId: string | null;
   readonly leaderKey: LeaderKey | null;
-  /** No id above this was ever handed out. */
+  /** Upper bound of all allocated IDs. */
   readonly idEnd: number;
-  /** Unix nanoseconds in decimal, null before the first store. */
+  /** Unix nanoseconds as a decimal string, or `null` until the first store joins. */
   readonly bootstrappedAtNs: string | null;
   readonly stores: Readonly<Record<string, StoreMeta>>;
-  /** Follows the lowest version of the stores; `0.0.0` until the first PutStore. */
+  /** The lowest version among the stores. `0.0.0` until the first PutStore. */
   readonly clusterVersion: string;
-  /** No timestamp at or above this was ever handed out; unix ms. */
+  /** Exclusive upper bound of all allocated timestamps, in Unix milliseconds. */
   readonly tsoEndMs: number;
-  /** By store; a store that is not here has PD's defaults. */
+  /** Keyed by store ID. A store with no entry uses PD's defaults. */
   readonly limits: Readonly<Record<string, StoreLimit>>;
   readonly weights: Readonly<Record<string, StoreWeight>>;
-  /** Settings that somebody set, by section and name (`schedule.leader-schedule-limit`); the others have PD's defaults. */
+  /**
+   * Explicitly set values, keyed by section and name (`schedule.leader-schedule-limit`). Other settings use PD's
+   * defaults.
+   */
   readonly settings: Readonly<Record<string, SettingValue>>;
-  /** Settings that hold for a while (PD: `?ttlSecond=`). They do not show in `/config`. */
+  /** Temporary settings (PD: `?ttlSecond=`). They do not appear in `/config`. */
   readonly lent: Readonly<Record<string, LentSetting>>;
   readonly schedulers: readonly SchedulerEntry[];
-  /** How often the default placement rule was rewritten because a replication setting changed. */
+  /** Number of times that a replication setting change has rewritten the default placement rule. */
   readonly ruleVersion: number;
-  /** Leader priorities of members, by name; 0 is left out. */
+  /** Leader priorities by member name. Members with priority 0 are omitted. */
   readonly priorities: Readonly<Record<string, number>>;
-  /** Members that were taken out of the group; there is no way back. */
+  /** Members that have been permanently removed from the group. */
   readonly removedMembers: readonly string[];
 }
 
@@ -46,7 +49,7 @@ const RULE_SETTINGS: Readonly<Record<string, SettingValue>> = {
   'replication.location-labels': REPLICATION_DEFAULTS['location-labels'],
 };
 
-/** Every change of {@link PdState}, as it stands in the Raft log. */
+/** A change to {@link PdState}, as stored in the Raft log. */
 export type Command =
   | { readonly kind: 'name-cluster'; readonly clusterId: string }
   | { readonly kind: 'take-lead'; readonly key: LeaderKey }
@@ -66,16 +69,16 @@ export type Command =
   | { readonly kind: 'take-back'; readonly names: readonly string[] }
   | { readonly kind: 'set-cluster-version'; readonly version: string }
   | { readonly kind: 'schedule'; readonly schedulers: readonly SchedulerEntry[] }
-  /** What a scheduler that runs decided by itself about its stores. */
+  /** Records the stores that a running scheduler has selected by itself. */
   | { readonly kind: 'hold-store'; readonly type: string; readonly storeIds: readonly number[] }
-  /** Goes with the change of the Raft group itself, in one entry of its log. */
+  /** Shares one log entry with the Raft membership change. */
   | { readonly kind: 'remove-member'; readonly member: string }
   | { readonly kind: 'prioritize'; readonly member: string; readonly priority: number };
 
-/** What an operator's hand or PD itself changes of a store. */
+/** The store fields that an administrator or PD itself can change. */
 export type StoreChange = Partial<Pick<StoreMeta, 'state' | 'nodeState' | 'labels' | 'physicallyDestroyed'>>;
 
-/** Did the command have its effect? `conflict`: another command was first. */
+/** Result of applying a command. `conflict` means that it had no effect because another command came first. */
 export type Applied = 'done' | 'conflict';
 
 export const EMPTY_STATE: PdState = {
@@ -96,11 +99,14 @@ export const EMPTY_STATE: PdState = {
   removedMembers: [],
 };
 
-/** PD's limit of a store that nobody limited. */
+/** PD's default store limit. */
 export const DEFAULT_LIMIT: StoreLimit = { 'add-peer': 15, 'remove-peer': 15 };
 export const DEFAULT_WEIGHT: StoreWeight = { leader: 1, region: 1 };
 
-/** The state after `command`: the only place where {@link PdState} changes. Deterministic, so that all members agree. */
+/**
+ * Applies `command` and returns the new state. This is the only place where {@link PdState} changes. It is
+ * deterministic, so that all members agree.
+ */
 export function apply(state: PdState, command: Command): { readonly state: PdState; readonly applied: Applied } {
   const next = change(state, command);
   return next === null ? { state, applied: 'conflict' } : { state: next, applied: 'done' };
@@ -197,7 +203,10 @@ function without<Value>(
   return Object.fromEntries(Object.entries(record).filter(([name]) => !names.includes(name)));
 }
 
-/** What PD keeps of a store that registers again: its own decisions, and labels that are no longer sent. */
+/**
+ * Merges a store's new registration with its existing record. Preserves the fields that PD controls and any labels that
+ * the store no longer sends.
+ */
 function merged(known: StoreMeta | undefined, sent: StoreMeta): StoreMeta {
   if (known === undefined) return sent;
   const sentKeys = new Set(sent.labels.map(({ key }) => key));

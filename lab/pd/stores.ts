@@ -1,13 +1,16 @@
 import type { ClusterTimes } from '../../subjects/tikv/profiles.js';
 import type { StoreMeta, StoreStats } from './model.js';
 
-/** What PD's API calls a store. Offline and Tombstone hide whether it is alive. */
+/** A store's state as shown by PD's API. Offline and Tombstone do not indicate whether it is alive. */
 export type StateName = 'Up' | 'Disconnected' | 'Down' | 'Offline' | 'Tombstone';
 
-/** The parts of a time table that make a store's name. */
+/** The heartbeat timeouts that determine a store's state name. */
 export type Silence = Pick<ClusterTimes, 'disconnectedMs' | 'storeDownMs'>;
 
-/** PD writes a store's last heartbeat to disk at most once in this many heartbeat intervals (PD: 5 min of 10 s ones). */
+/**
+ * Minimum number of heartbeat intervals between writes of a store's last heartbeat to disk (PD: 5 min, with 10 s
+ * heartbeats).
+ */
 const HEARTBEATS_PER_SAVE = 30;
 
 interface Heard {
@@ -15,14 +18,14 @@ interface Heard {
   readonly stats: StoreStats;
 }
 
-/** The name by the age of the last heartbeat (PD: `StoreInfo.IsDisconnected`, `DownTime`). */
+/** Derives a store's state name from the age of its last heartbeat (PD: `StoreInfo.IsDisconnected`, `DownTime`). */
 export function stateName(store: StoreMeta, silence: Silence, silentNs: bigint): StateName {
   if (store.state !== 'Up') return store.state;
   if (silentNs > nanos(silence.storeDownMs)) return 'Down';
   return silentNs > nanos(silence.disconnectedMs) ? 'Disconnected' : 'Up';
 }
 
-/** The stores' heartbeats as one leader heard them. A new leader starts with none and falls back on what is on disk. */
+/** The store heartbeats received by one leader. A new leader starts with none and falls back to the persisted times. */
 export class StoreHeartbeats {
   readonly #heard = new Map<number, Heard>();
   readonly #savedNs = new Map<number, bigint>();
@@ -31,7 +34,7 @@ export class StoreHeartbeats {
     this.#heard.set(storeId, { stats, lastHeartbeatNs: atNs });
   }
 
-  /** Undefined until the first heartbeat under this leader. */
+  /** Returns the store's statistics, or `undefined` until its first heartbeat to this leader. */
   stats(storeId: number): StoreStats | undefined {
     return this.#heard.get(storeId)?.stats;
   }
@@ -40,7 +43,10 @@ export class StoreHeartbeats {
     return this.#heard.get(store.id)?.lastHeartbeatNs ?? BigInt(store.lastHeartbeatNs);
   }
 
-  /** Is it time to write this store's last heartbeat to disk? The first one under a leader always is. */
+  /**
+   * Checks whether the store's last heartbeat is due to be persisted, and if so records the time. The first heartbeat
+   * to a new leader is always due.
+   */
   takeSaveTurn(storeId: number, atNs: bigint, storeHeartbeatMs: number): boolean {
     const saved = this.#savedNs.get(storeId);
     if (saved !== undefined && atNs - saved < nanos(HEARTBEATS_PER_SAVE * storeHeartbeatMs)) return false;
@@ -48,7 +54,7 @@ export class StoreHeartbeats {
     return true;
   }
 
-  /** Whoever becomes leader anew knows only what is on disk. */
+  /** Clears all heartbeats, since a newly elected leader knows only what is on disk. */
   forget(): void {
     this.#heard.clear();
     this.#savedNs.clear();

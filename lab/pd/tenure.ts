@@ -12,15 +12,15 @@ import type { RegionHeartbeatCount } from './view.js';
 export interface TenureOptions {
   readonly state: () => PdState;
   readonly propose: (command: Command) => Promise<Applied>;
-  /** Wall clock, unix ms. */
+  /** Returns the wall-clock time in Unix milliseconds. */
   readonly wallMs: () => number;
-  /** The cluster, but for what the tenure itself knows of it. */
+  /** Returns the cluster state, without the parts that the tenure supplies itself. */
   readonly scene: () => Omit<Scene, 'heartbeats' | 'pauses' | 'state'>;
-  /** An operator began or ended. */
+  /** Called when an operator starts or ends. */
   readonly onOperator: (operator: Operator) => void;
 }
 
-/** What a leader has only while it leads; the next one starts anew from what is on disk. */
+/** State that exists only while a member is the leader. The next leader rebuilds it from disk. */
 export class Tenure {
   readonly ids: Ids;
   readonly timestamps: Timestamps;

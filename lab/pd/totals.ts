@@ -1,7 +1,7 @@
 import type { RegionReport } from './model.js';
 import type { RegionCache } from './regions.js';
 
-/** What the regions add up to on one store. Sizes in MiB. */
+/** Region totals for one store. Sizes are in MiB. */
 export interface StoreTotals {
   readonly leaderCount: number;
   readonly leaderSize: number;
@@ -13,7 +13,10 @@ export interface StoreTotals {
   readonly pendingPeerCount: number;
 }
 
-/** Counts from the region cache, not from what stores claim: a silent store keeps what PD last knew of it. */
+/**
+ * Computes a store's totals from the region cache, not from store heartbeats. A store that stops reporting keeps its
+ * last known totals.
+ */
 export function totalsOf(regions: RegionCache, storeId: number): StoreTotals {
   const here = regions.onStore(storeId);
   const led = here.filter(({ leader }) => leader?.storeId === storeId);
@@ -29,7 +32,7 @@ export function totalsOf(regions: RegionCache, storeId: number): StoreTotals {
   };
 }
 
-/** Sum of something over regions. */
+/** Sums a value over regions. */
 export function sum(reports: readonly RegionReport[], of: (report: RegionReport) => number): number {
   return reports.reduce((total, report) => total + of(report), 0);
 }

@@ -7,13 +7,13 @@ import type { PdState } from './state.js';
 export interface TransferOptions {
   readonly group: Group;
   readonly times: Pick<ClusterTimes, 'pdTickMs' | 'pdElectionMs'>;
-  /** Null for any other member that is there. */
+  /** Target member, or `null` for any other active member. */
   readonly to: string | null;
 }
 
 /**
- * Moves the Raft leadership; PD's follows it. Looks for the change once per tick, as etcd does, which is why the answer
- * takes one tick (0.5 s in `real`) though the change is sooner.
+ * Transfers Raft leadership, which PD leadership then follows. Like etcd, it polls once per tick, so the response takes
+ * one tick (0.5 s in `real`) even though the transfer is faster.
  */
 export async function transferLeadership({ group, times, to }: TransferOptions): Promise<TransferOutcome> {
   const { raft } = group;
@@ -28,7 +28,7 @@ export async function transferLeadership({ group, times, to }: TransferOptions):
   return 'too-slow';
 }
 
-/** The other members that Raft hears of, to which its leadership could go. */
+/** Returns the other members that Raft has heard from recently, which are the possible transfer targets. */
 export function activeMembers({ raft }: Pick<Group, 'raft'>): string[] {
   return [...raft.progress()].filter(([, { recentActive }]) => recentActive).map(([name]) => name);
 }
@@ -41,8 +41,8 @@ export interface PriorityQuestion {
 }
 
 /**
- * The member that should lead instead, null if none should: of those that are there, the one with the highest priority if
- * that is above the leader's own (PD: `member.CheckPriority`).
+ * Returns the active member with the highest priority if it outranks the leader, or `null` otherwise (PD:
+ * `member.CheckPriority`).
  */
 export function preferredLeader({ priorities, leader, others }: PriorityQuestion): string | null {
   const priorityOf = (name: string) => priorities[name] ?? 0;

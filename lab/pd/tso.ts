@@ -1,25 +1,31 @@
 import type { Applied, Command } from './state.js';
 
-/** Time is reserved ahead in steps of this length, so that a new leader starts behind it (PD: `tso-save-interval` 5 s). */
+/**
+ * Length of the time window reserved in advance. A new leader starts after the reserved window (PD:
+ * `tso-save-interval`, 5 s).
+ */
 const WINDOW_MS = 5_000;
-/** 18 bits of the timestamp count within a millisecond. */
+/** The logical counter within one millisecond has 18 bits. */
 const MAX_LOGICAL = 1 << 18;
 
 export interface TimestampsOptions {
-  /** Unix ms up to which time is reserved, as applied here. */
+  /** Returns the end of the reserved window in Unix milliseconds, as applied on this member. */
   readonly endMs: () => number;
   readonly propose: (command: Command) => Promise<Applied>;
-  /** Wall clock, unix ms. */
+  /** Returns the wall-clock time in Unix milliseconds. */
   readonly nowMs: () => number;
 }
 
-/** Unix ms and the count within it; of several timestamps the last. */
+/** Unix milliseconds and a logical counter within that millisecond. For a batch, this is the last timestamp. */
 export interface Timestamp {
   readonly physical: number;
   readonly logical: number;
 }
 
-/** One leader's timestamps: strictly rising, also across leaders and across a clock that goes back. */
+/**
+ * One leader's timestamp allocator. Timestamps strictly increase, even across leader changes or if the clock goes
+ * backwards.
+ */
 export class Timestamps {
   readonly #options: TimestampsOptions;
   #physical: number;
@@ -35,7 +41,7 @@ export class Timestamps {
     return this.#physical;
   }
 
-  /** @throws ProposalLost if more time must be reserved and no majority takes it */
+  /** @throws ProposalLost if a new window must be reserved and no majority accepts it. */
   async next(count: number): Promise<Timestamp> {
     this.#advance(count);
     while (this.#physical >= this.#reservedMs) {

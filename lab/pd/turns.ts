@@ -3,14 +3,14 @@ import { ProposalLost } from './group.js';
 import type { PdNode } from './node.js';
 import { type Change, isChange, type Outcome } from './route.js';
 
-/** etcd's words for a write that no majority took, as PD passes them on. */
+/** etcd's error for a write that no majority accepted, as relayed by PD. */
 const NOT_WRITTEN = '[PD:etcd:ErrEtcdKVPut]context deadline exceeded: context deadline exceeded';
 
 type ChangingNode = Pick<PdNode, 'propose' | 'pause' | 'forgetRegion' | 'operate'>;
 
 /**
- * Carries out what routes decide. Changes go one after another, each decided on what the one before left behind, so that
- * two removals cannot both count on the other's store. While a majority is away they therefore wait for each other.
+ * Applies the changes that routes return. Changes are serialised and each sees the result of the previous one, so that
+ * two store removals cannot each count on the other's store. Without a quorum, changes therefore queue up.
  */
 export class Turns {
   readonly #node: ChangingNode;
@@ -20,14 +20,14 @@ export class Turns {
     this.#node = node;
   }
 
-  /** Decides and carries out once every change before this one is settled. */
+  /** Runs `decide` and applies its outcome once all earlier changes have settled. */
   inTurn(decide: () => Outcome): Promise<Answer> {
     const turn = this.#last.then(() => this.run(decide));
     this.#last = turn.catch(() => undefined);
     return turn;
   }
 
-  /** Decides and carries out at once; for reads, which change nothing. */
+  /** Runs `decide` and applies its outcome immediately. Intended for reads, which change nothing. */
   async run(decide: () => Outcome): Promise<Answer> {
     const outcome = decide();
     return isChange(outcome) ? this.#carryOut(outcome) : outcome;

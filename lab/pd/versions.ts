@@ -1,9 +1,9 @@
 type Triple = readonly [number, number, number];
 
 /**
- * The version as PD reads it: three parts, an optional `v`, empty counting as 1.0.0.
+ * Parses a version as PD does, with three parts and an optional `v`. An empty string counts as 1.0.0.
  *
- * @returns null for anything else
+ * @returns `null` if the text is invalid.
  */
 export function parseVersion(text: string): Triple | null {
   if (text === '') return [1, 0, 0];
@@ -11,12 +11,12 @@ export function parseVersion(text: string): Triple | null {
   return parts === null ? null : [Number(parts[1]), Number(parts[2]), Number(parts[3])];
 }
 
-/** The lowest of `versions` without its `v`, undefined for none; unreadable ones do not count. */
+/** Returns the lowest valid version without its `v` prefix, or `undefined` if there is none. */
 export function lowestVersion(versions: readonly string[]): string | undefined {
   return sorted(versions)[0]?.join('.');
 }
 
-/** PD's rule for a store that wants to join: its major.minor is not below the cluster's. */
+/** Checks whether a store may join. PD requires its major.minor version to be at least that of the cluster. */
 export function isCompatible(store: string, cluster: string): boolean {
   const [storeParts, clusterParts] = [parseVersion(store), parseVersion(cluster)];
   if (storeParts === null || clusterParts === null) return false;

@@ -6,10 +6,10 @@ import type { ScheduleView } from './schedule/schedule-view.js';
 import type { PdState } from './state.js';
 import type { StoreHeartbeats } from './stores.js';
 
-/** What one member's Raft core knows, for `/metrics` and etcd's own paths. */
+/** One member's Raft state, as needed by `/metrics` and the etcd routes. */
 export interface RaftView {
   readonly isLeader: boolean;
-  /** The member that leads the Raft group (etcd's leader), null while there is none. */
+  /** The Raft (etcd) leader, or `null` while there is none. */
   readonly leader: Member | null;
   readonly term: number;
   readonly commitIndex: number;
@@ -17,7 +17,7 @@ export interface RaftView {
   readonly leaderChanges: number;
 }
 
-/** What the process itself can say. */
+/** Information that the process reports about itself. */
 export interface ProcessView {
   /** Unix seconds, fractional. */
   readonly startedAt: number;
@@ -27,38 +27,38 @@ export interface ProcessView {
 }
 
 /**
- * Everything an answer may depend on, at one moment. Answers are pure functions of it, so they can be asked in virtual
- * time, with the clock standing wherever a recording was made.
+ * A snapshot of everything that a response may depend on. Responses are pure functions of this view, so they can be
+ * computed in virtual time, with the clock set to the time of a recording.
  */
 export interface PdView {
   readonly nowNs: bigint;
   readonly times: ClusterTimes;
   readonly self: Member;
-  /** In etcd's order. */
+  /** Members in the order in which etcd lists them. */
   readonly members: readonly Member[];
   readonly raft: RaftView;
-  /** PD's own leader, not etcd's: the holder of the leader key, null while none is known. */
+  /** The PD leader (the holder of the leader key), as opposed to the etcd leader. `null` while none is known. */
   readonly leader: Member | null;
-  /** Does this member serve as PD's leader now? */
+  /** True if this member is currently serving as the PD leader. */
   readonly isLeader: boolean;
   readonly state: PdState;
-  /** The cluster version as this member read it when the present leader came; followers do not follow it. */
+  /** Cluster version that this member read at the last leader change. Followers do not track later updates. */
   readonly knownClusterVersion: string;
   readonly heartbeats: StoreHeartbeats;
   readonly regions: RegionCache;
-  /** What somebody paused under this leader. */
+  /** Pauses requested during this leader's term. */
   readonly pauses: Pauses;
-  /** What this leader has under way. */
+  /** This leader's scheduling state. */
   readonly schedule: ScheduleView;
-  /** Unix ms of the last timestamp handed out by this leader. */
+  /** Time of the last timestamp allocated by this leader, in Unix milliseconds. */
   readonly tsoMs: number;
   readonly regionHeartbeats: ReadonlyMap<number, RegionHeartbeatCount>;
   readonly process: ProcessView;
-  /** Who answered a ping just now, by name. Asked for only by the routes that show it. */
+  /** Names of the members that just responded to a ping. Populated only for routes that need it. */
   readonly reachable: ReadonlySet<string>;
 }
 
-/** Region heartbeats of one store since this leader began. */
+/** One store's region heartbeat counts since this leader took over. */
 export interface RegionHeartbeatCount {
   readonly received: number;
   readonly accepted: number;

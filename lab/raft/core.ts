@@ -6,35 +6,47 @@ import type { Message } from './messages.js';
 import type { Progress } from './progress.js';
 import type { HardState, Installed, NodeId, RaftRestored, Snapshot } from './types.js';
 
-/** A leadership transfer under way. `startedAt` in ticks; `sent`: the target may have been told to start an election. */
+/**
+ * A leadership transfer in progress. `startedAt` is in ticks. `sent` is true if the target may have been told to start
+ * an election.
+ */
 export interface Transfer {
   to: NodeId;
   startedAt: number;
   sent: boolean;
 }
 
-/** A Ready the adapter works on: how far disk and state machine will be when it is done. */
+/**
+ * A Ready that the adapter is processing, with the indexes that the disk and state machine will have reached when it
+ * finishes.
+ */
 export interface InFlight {
   durable: number;
   applied: number;
   changes: Installed[];
 }
 
-/** Message without sender; `term` is the member's own unless given. */
+/** A message without its sender. `term` defaults to the member's current term. */
 type Draft<M> = M extends Message ? Omit<M, 'from' | 'term'> & { term?: number; from?: NodeId } : never;
 
-/** The state of one member. The functions of the neighbouring files are its behaviour; adapters see only `RaftNode`. */
+/**
+ * The state of one Raft member. The functions in neighbouring files implement its behaviour. Adapters see only
+ * `RaftNode`.
+ */
 export class Core {
   readonly id: NodeId;
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
-  /** A lease is this many of the leader's ticks: shorter than any follower's `electionTicks - 1` for the allowed drift. */
+  /**
+   * Lease duration in leader ticks. Within the allowed clock drift, it is shorter than any follower's `electionTicks -
+   * 1`.
+   */
   readonly leaseTicks: number;
   readonly maxEntriesPerMessage: number;
   readonly trailingEntries: number;
   readonly random: () => number;
   readonly log: RaftLog;
-  /** Configurations from that of the newest snapshot on; the last one is in force. */
+  /** Configurations since the latest snapshot, starting with the snapshot's own. The last one is in effect. */
   memberships: [Installed, ...Installed[]];
   electorate: Electorate;
 
@@ -44,27 +56,33 @@ export class Core {
   leader: NodeId | null = null;
   /** Ticks since the start of this process. */
   now = 0;
-  /** Ticks towards the next election, heartbeat or repeated vote request. */
+  /** Ticks counted towards the next election, heartbeat or vote request retry. */
   elapsed = 0;
   timeout = 0;
   /**
-   * Ticks since this member last answered a leader. Below `electionTicks` it refuses votes, whatever the term,
-   * because that leader's lease may count on it. A restart forgets when it answered, so it counts from the start.
+   * Ticks since this member last responded to a leader. While this is below `electionTicks`, the member refuses votes
+   * in any term, because that leader's lease may depend on it. The value is not persisted, so after a restart it counts
+   * from start-up.
    */
   sinceLeader: number;
-  /** Answers to this member's candidacy. */
+  /** Votes received in this member's current campaign. */
   votes = new Map<NodeId, boolean>();
-  /** This candidacy was asked for by the leader. */
+  /** True if the leader requested this campaign as part of a transfer. */
   handover = false;
-  /** Of a leader: the other members. */
+  /** Replication progress of the other members. Used only by a leader. */
   peers = new Map<NodeId, Progress>();
-  /** Of a leader: reads need this index committed, an entry of its own term. */
+  /**
+   * Index of an entry from the leader's own term that must be committed before it serves reads. Used only by a leader.
+   */
   readsFrom = 0;
-  /** Of a leader: a change of members waits until this index is applied, since a change may be at or before it. */
+  /**
+   * Index that must be applied before the next membership change, because an earlier change may be at or before it.
+   * Used only by a leader.
+   */
   changesFrom = 0;
   transfer: Transfer | null = null;
   outbox: Message[] = [];
-  /** Snapshot to go out with the next Ready. */
+  /** Snapshot to include in the next Ready. */
   pending: { kind: 'install' | 'own'; snapshot: Snapshot } | null = null;
   inFlight: InFlight | null = null;
   lastHardState: HardState;
@@ -93,12 +111,12 @@ export class Core {
     return { term: this.term, vote: this.vote, commit: this.log.commit };
   }
 
-  /** Does this member vote, as far as it knows? */
+  /** True if this member is a voter in its current configuration. */
   get isVoter(): boolean {
     return this.electorate.voters.has(this.id);
   }
 
-  /** Makes the draft, which the caller must not use any more, a message. */
+  /** Completes a draft in place and queues it as a message. The caller must not reuse the draft. */
   send(draft: Draft<Message>): void {
     draft.term ??= this.term;
     draft.from = this.id;

@@ -6,8 +6,9 @@ import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate } fro
 import type { NodeId } from './types.js';
 
 /**
- * May this member stand for election? Only a voter, and only with every change applied that it knows to be committed:
- * an older configuration could elect it by a majority that shares nobody with the present one (raft-rs: `hup`).
+ * Checks whether this member may campaign (raft-rs: `hup`). It must be a voter and have applied every membership change
+ * that it knows is committed. Otherwise, it could be elected by a majority of an old configuration that does not
+ * overlap the current one.
  */
 function mayStand({ isVoter, log }: Core): boolean {
   const isBehind = log.slice({ from: log.applied + 1, to: log.commit }).some(({ change }) => change);
@@ -15,9 +16,9 @@ function mayStand({ isVoter, log }: Core): boolean {
 }
 
 /**
- * Learns from a question or an answer what is committed (raft-rs: `maybe_commit_by_vote`). After a removal the only ones
- * who know of it may be members that may no longer lead, with logs that are too long for the others to win their votes.
- * A candidacy that turns out to be by an old configuration ends.
+ * Updates the commit index from a vote request or response (raft-rs: `maybe_commit_by_vote`). After a removal, the only
+ * members that know it is committed may be ineligible to lead, with logs too long for the others to win their votes. A
+ * campaign that turns out to use an old configuration is abandoned.
  */
 export function learnCommit(core: Core, committed: CommitPoint): void {
   if (core.role === 'leader') return;
@@ -25,7 +26,7 @@ export function learnCommit(core: Core, committed: CommitPoint): void {
   if (core.role !== 'follower' && !mayStand(core)) becomeFollower(core, { term: core.term, leader: null });
 }
 
-/** Asks whether an election could be won, without disturbing anyone. */
+/** Starts a pre-vote, which checks whether an election could be won without disrupting the group. */
 export function startPreVote(core: Core): void {
   if (!mayStand(core)) {
     core.resetTimer();
@@ -36,7 +37,7 @@ export function startPreVote(core: Core): void {
   countVotes(core);
 }
 
-/** One tick of a member that does not lead. */
+/** Runs one tick on a member that is not the leader. */
 export function tickElection(core: Core): void {
   core.elapsed += 1;
   core.sinceLeader += 1;
@@ -62,8 +63,11 @@ export function onPreVoteReply(core: Core, { from, term, granted }: PreVoteReply
 }
 
 /**
- * Also a learner answers: if it is asked, then it has been promoted, and whoever wins must not wait until it knows.
- * The caller has dropped requests of older terms and, while promised, those without `handover`.
+ * Handles a vote request. A learner also votes, because being asked means that it has been promoted, and the candidate
+ * must not have to wait for it to learn that.
+ *
+ * The caller has already dropped requests from older terms, and requests without `handover` while a leader's lease may
+ * be valid.
  */
 export function onVote(core: Core, message: Vote): void {
   const free = core.vote === message.from || (core.vote === null && core.leader === null);
@@ -82,8 +86,8 @@ export function onVoteReply(core: Core, { from, granted }: VoteReply): void {
 }
 
 /**
- * Only a log that still ends where the leader's did may take over. A leader that gave up a transfer appends a no-op
- * before it trusts its lease again, so a late request loses here or at the voters.
+ * Starts the election for a leadership transfer, but only if this log still ends where the leader's did. A leader that
+ * abandons a transfer appends a no-op before trusting its lease again, so a late request fails here or at the voters.
  */
 export function onTimeoutNow(core: Core, { from, lastIndex }: TimeoutNow): void {
   if (core.role !== 'follower' || core.leader !== from || core.log.lastIndex !== lastIndex) return;
@@ -97,7 +101,7 @@ function startElection(core: Core, { handover }: { handover: boolean }): void {
   countVotes(core);
 }
 
-/** Asks everyone who has not answered in this round. */
+/** Requests votes from all voters that have not responded in this round. */
 function requestVotes(core: Core): void {
   for (const to of core.electorate.voters) if (to !== core.id && !core.votes.has(to)) requestVote(core, to);
 }

@@ -1,16 +1,18 @@
 import { membersOf } from './membership.js';
 import type { Membership, NodeId } from './types.js';
 
-/** How an election stands: `lost` is certain, whatever the others answer. */
+/** Status of an election. `lost` means that no outstanding votes can change the result. */
 export type Tally = 'won' | 'lost' | 'open';
 
-/** What nobody has reached. */
+/** Sentinel for a value that no voter has reached. */
 const NOTHING = Number.NEGATIVE_INFINITY;
 
-/** A configuration, made ready for counting. Whatever counts must hold in every half. */
+/**
+ * A configuration prepared for quorum calculations. In a joint configuration, a quorum needs a majority of both halves.
+ */
 export class Electorate {
   readonly membership: Membership;
-  /** One set of voters; two while joint. */
+  /** One set of voters, or two in a joint configuration. */
   readonly halves: readonly (readonly NodeId[])[];
   readonly voters: ReadonlySet<NodeId>;
   readonly members: readonly NodeId[];
@@ -23,7 +25,7 @@ export class Electorate {
     this.members = membersOf(membership);
   }
 
-  /** The largest value that a majority of every half reaches. */
+  /** Returns the largest value that a majority of every half has reached. */
   agreed(reachedBy: (voter: NodeId) => number): number {
     let lowest = majority(this.membership.voters, reachedBy);
     for (let at = 1; at < this.halves.length; at += 1) {
@@ -45,7 +47,7 @@ function majority(half: readonly NodeId[], reachedBy: (voter: NodeId) => number)
   const need = (half.length >> 1) + 1;
   let best = NOTHING;
   for (const value of values) {
-    // Halves are small and this runs at every tick: counting is faster than sorting.
+    // Counting is faster than sorting for such small sets, and this runs on every tick.
     if (value > best && countFrom(values, value) >= need) best = value;
   }
   return best;

@@ -1,32 +1,33 @@
 import type { CommitPoint, LogEnd } from './messages.js';
 import type { Entry, RaftRestored, Snapshot } from './types.js';
 
-/** Taken once: a global is slow to look up in the module context in which the simulation is tested. */
+/** Cached because global lookups are slow in the module context in which the simulation tests run. */
 const { max, min } = Math;
 
-/** Where a part of the log starts: the entry just before it. */
+/** A position in the log. A log segment is identified by the entry just before it. */
 export interface LogPoint {
   index: number;
   term: number;
 }
 
-/** Outcome of an append from a leader: `lastIndex` is the last entry known to equal the leader's. */
+/** Result of merging a leader's entries. `lastIndex` is the last entry known to match the leader's log. */
 export type Merge = { ok: true; lastIndex: number } | { ok: false; hint: LogPoint };
 
 /**
- * The log in memory: entries after `base`, the newest snapshot (which may lie ahead of `base`, the entries between
- * being kept for slow followers), the commit index, and how far disk and state machine have got with it.
+ * The in-memory log. It contains the entries after `base`, the latest snapshot, the commit index, and the progress of
+ * the disk and state machine. The snapshot may be ahead of `base`, because the entries between them are retained for
+ * slow followers.
  */
 export class RaftLog {
-  /** The entry before the first one held. */
+  /** The entry just before the first retained one. */
   base: LogPoint;
   snapshot: Snapshot | null;
   commit: number;
-  /** Given out in a Ready to be written. */
+  /** Highest index returned in a Ready for writing. */
   handed: number;
-  /** Written for certain. Only this much of a leader's own log counts towards a majority. */
+  /** Highest index known to be on disk. A leader's own log counts towards a majority only up to here. */
   durable: number;
-  /** Given out in a Ready to be applied. */
+  /** Highest index returned in a Ready for applying. */
   delivered: number;
   applied: number;
   private entries: Entry[];
@@ -56,13 +57,13 @@ export class RaftLog {
     return { lastIndex: this.lastIndex, lastTerm: last?.term ?? this.base.term };
   }
 
-  /** Null for an index not held: compacted away or not there yet. */
+  /** Returns the term of an entry, or `null` if it has been compacted or does not exist yet. */
   termAt(index: number): number | null {
     if (index === this.base.index) return this.base.term;
     return this.entries[index - this.base.index - 1]?.term ?? null;
   }
 
-  /** Held entries with `from <= index <= to`, at most `limit`. */
+  /** Returns up to `limit` retained entries with `from <= index <= to`. */
   slice({ from, to, limit }: { from: number; to: number; limit?: number }): Entry[] {
     if (from > to) return [];
     const start = max(0, from - this.base.index - 1);
@@ -70,20 +71,27 @@ export class RaftLog {
     return this.entries.slice(start, limit === undefined ? end : min(end, start + limit));
   }
 
-  /** A voter's test: a log that ends in an older term, or earlier in the same term, may lack committed entries. */
+  /**
+   * Checks whether a candidate's log is at least as recent as this one. A log that ends in an older term, or earlier in
+   * the same term, may lack committed entries.
+   */
   isUpToDate({ lastIndex, lastTerm }: LogEnd): boolean {
     const own = this.end;
     return lastTerm > own.lastTerm || (lastTerm === own.lastTerm && lastIndex >= own.lastIndex);
   }
 
-  /** A leader's own entry. */
+  /** Appends an entry that this member created as leader. */
   push(entry: Entry): void {
     this.entries.push(entry);
   }
 
-  /** A leader's entries on a follower: drops what conflicts, keeps what is there already. Throws if committed entries would go. */
+  /**
+   * Merges a leader's entries into a follower's log, keeping matching entries and dropping conflicting ones. Throws if
+   * that would drop committed entries.
+   */
   merge({ prevIndex, prevTerm, entries }: { prevIndex: number; prevTerm: number; entries: Entry[] }): Merge {
-    // Everything up to the commit index equals any later leader's log, so an append that starts before `base` adds no doubt.
+    // Entries up to the commit index match any later leader's log, so an append that starts before `base` is safe to
+    // acknowledge.
     if (prevIndex < this.base.index) return { ok: true, lastIndex: this.commit };
     if (this.termAt(prevIndex) !== prevTerm) {
       this.refuseIfCommitted(prevIndex);
@@ -94,7 +102,10 @@ export class RaftLog {
     return { ok: true, lastIndex: prevIndex + entries.length };
   }
 
-  /** The last held entry at or before `index` whose term is not above `term`: the logs cannot agree later than that. */
+  /**
+   * Returns the last retained entry at or before `index` whose term is at most `term`. The two logs cannot match beyond
+   * that point.
+   */
   agreement({ index, term }: LogPoint): LogPoint {
     let at = index;
     while (at > this.base.index && (this.termAt(at) ?? 0) > term) at -= 1;
@@ -108,12 +119,15 @@ export class RaftLog {
     this.commit = max(this.commit, index);
   }
 
-  /** Commits up to an entry that another member knows to be committed, if it is here. */
+  /** Commits up to an entry that another member knows is committed, if this log contains it. */
   learnCommit({ commit, commitTerm }: CommitPoint): void {
     if (commit > this.commit && this.termAt(commit) === commitTerm) this.commit = commit;
   }
 
-  /** The applied state at `snapshot.index`; entries up to `trailing` before it stay in memory. */
+  /**
+   * Records a snapshot of the applied state and compacts the log. Up to `trailing` entries before `snapshot.index` stay
+   * in memory.
+   */
   compact(snapshot: Snapshot, trailing: number): void {
     this.snapshot = snapshot;
     const index = max(this.base.index, snapshot.index - trailing);
@@ -122,7 +136,7 @@ export class RaftLog {
     this.base = { index, term };
   }
 
-  /** Replaces everything by a leader's snapshot. */
+  /** Replaces the whole log with a leader's snapshot. */
   restore(snapshot: Snapshot): void {
     this.snapshot = snapshot;
     this.base = { index: snapshot.index, term: snapshot.term };

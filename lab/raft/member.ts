@@ -1,74 +1,112 @@
 import type { Message } from './messages.js';
 import type { Entry, HardState, Installed, Membership, MembershipChange, NodeId, Snapshot } from './types.js';
 
-/* What the Raft core takes and gives. It is pure: an adapter owns the clock, the disk, the network and the state machine. */
+/*
+ * Inputs and outputs of the Raft core. The core is pure, and an adapter owns the clock, disk, network and state
+ * machine.
+ */
 
 export interface RaftOptions {
   id: NodeId;
   /**
-   * The voters with which the group was founded, `id` among them; empty for a member that joins a running group. What
-   * the disk knows goes before it. A group whose members are to change must be founded with a snapshot (at an index
-   * above 0) on every founder: the founding voters stand in no log entry, so only a snapshot tells them to who joins.
+   * The group's founding voters, including `id`. Empty for a member that joins a running group. Persisted state takes
+   * precedence.
+   *
+   * If membership will ever change, every founder must start with a snapshot at an index above 0. No log entry records
+   * the founding voters, so a joining member can learn them only from a snapshot.
    */
   voters: NodeId[];
-  /** A follower calls an election after n to 2n ticks of silence, drawn anew each time. At least 3, and more than `heartbeatTicks`. */
+  /**
+   * Election timeout. A follower campaigns after n to 2n ticks without a leader, chosen randomly each time. Must be at
+   * least 3 and greater than `heartbeatTicks`.
+   */
   electionTicks: number;
   heartbeatTicks: number;
-  /** Uniform in [0, 1), seeded in tests. */
+  /** Returns a uniform random number in [0, 1). Tests use a seeded generator. */
   random: () => number;
-  /** Default 64. */
+  /** @default 64 */
   maxEntriesPerMessage?: number;
-  /** Entries kept in memory behind a snapshot, so a follower slightly behind needs no snapshot. Not persisted. Default 64. */
+  /**
+   * Number of entries retained in memory before a snapshot, so that a slightly lagging follower does not need the
+   * snapshot. They are not persisted.
+   *
+   * @default 64
+   */
   trailingEntries?: number;
-  /** Upper bound on fast/slow tick rates between two members, which shortens the lease. Default 1.1. */
+  /**
+   * Maximum ratio between the tick rates of two members. A higher value shortens the lease.
+   *
+   * @default 1.1
+   */
   maxClockDrift?: number;
 }
 
 /**
- * Work for the adapter, in this order: persist (`snapshot`, `compacted`, `entries`, `hardState`; fsync if `mustSync`),
- * send `messages`, restore `snapshot` into the state machine, apply `committed`, call `advance()`. `step`, `tick` and
- * `propose` may be called in between; the next `ready()` returns null until `advance()`.
+ * Work for the adapter, to be done in this order:
+ *
+ * 1. Persist `snapshot`, `compacted`, `entries` and `hardState`, with fsync if `mustSync` is set.
+ * 2. Send `messages`.
+ * 3. Restore `snapshot` into the state machine.
+ * 4. Apply `committed`.
+ * 5. Call `advance()`.
+ *
+ * `step`, `tick` and `propose` may be called in between. `ready()` returns `null` until `advance()` is called.
  */
 export interface Ready {
-  /** Present if it changed. */
+  /** Present only if the hard state changed. */
   hardState?: HardState;
-  /** Append to the log; what the log holds from `entries[0].index` on is replaced. */
+  /** Entries to append. They replace any existing entries from `entries[0].index` onwards. */
   entries: Entry[];
-  /** From the leader: replaces the whole log and the state machine. */
+  /** A snapshot from the leader, which replaces the whole log and the state machine. */
   snapshot?: Snapshot;
-  /** Own snapshot made by `compact`: replaces the log up to its index; the state machine is left alone. */
+  /**
+   * A local snapshot created by `compact`. It replaces the log up to its index and does not affect the state machine.
+   */
   compacted?: Snapshot;
-  /** Send only after the above is durable. */
+  /** Messages to send, but only after the fields above are durable. */
   messages: Message[];
-  /** Apply in order, after persisting and after restoring `snapshot`. Skip `data === ''`. */
+  /** Entries to apply in order, after persisting and after restoring `snapshot`. Skip entries with `data === ''`. */
   committed: Entry[];
-  /** For each of `committed` with a `change`: what it makes of the group. In force here from `advance()` on. */
+  /**
+   * The resulting configuration for each entry in `committed` that has a `change`. It takes effect on this member at
+   * `advance()`.
+   */
   changes: Installed[];
   /**
-   * False if losing this at a power cut is harmless (only the commit index moved, or nothing to persist): write, no
-   * fsync. A commit that brings a change of members into force is not harmless: who was removed is gone afterwards.
+   * True if the write needs an fsync. False if losing it in a power failure is harmless, because only the commit index
+   * moved or there is nothing to persist. Committing a membership change always needs an fsync, because the removed
+   * member may be gone afterwards.
    */
   mustSync: boolean;
 }
 
 export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
 
-/** `probe`: finding where the logs meet, one message at a time. `replicate`: streaming. `snapshot`: one is on its way. */
+/**
+ * Replication state of a follower.
+ *
+ * - `probe`: searching for the point where the logs match, one message at a time.
+ * - `replicate`: streaming entries.
+ * - `snapshot`: a snapshot is in flight.
+ */
 export type ReplicationState = 'probe' | 'replicate' | 'snapshot';
 
 /** A leader's view of one other member, voter or learner. */
 export interface PeerProgress {
-  /** Highest index known to be on the peer; 0 when a new leader has not heard from it. */
+  /** Highest index known to be on the peer, or 0 if a new leader has not heard from it yet. */
   match: number;
   next: number;
-  /** Highest index that the peer said it had applied; 0 when a new leader has not heard from it. */
+  /** Highest index that the peer has reported as applied, or 0 if a new leader has not heard from it yet. */
   applied: number;
-  /** An answer came within `electionTicks`. */
+  /** True if the peer responded within the last `electionTicks`. */
   recentActive: boolean;
   state: ReplicationState;
 }
 
-/** `leader` null: unknown for now (no leader, or a transfer is under way); ask again later. */
+/**
+ * Result of a proposal. `leader` is `null` if there is no leader or a transfer is in progress, in which case the caller
+ * should retry later.
+ */
 export type ProposeResult = { ok: true; index: number; term: number } | { ok: false; leader: NodeId | null };
 
 export type TransferResult =
@@ -76,24 +114,32 @@ export type TransferResult =
   | { ok: false; reason: 'not-leader' | 'already-leader' | 'unknown-member' | 'not-voter' | 'transfer-in-progress' };
 
 /**
- * Why a change cannot be made of the present configuration. `joint`: leave it first. `not-joint`: nothing to leave.
- * `no-effect`: a member already is what a step makes of it. `repeated-member`: two steps for one. `no-voter-left`.
+ * Reason why a change is invalid for the current configuration.
+ *
+ * - `joint`: the joint configuration must be exited first.
+ * - `not-joint`: there is no joint configuration to exit.
+ * - `no-effect`: a member already has the role that a step would give it.
+ * - `repeated-member`: two steps name the same member.
+ * - `no-voter-left`: the change would remove the last voter.
  */
 export type ChangeRefusal = 'joint' | 'not-joint' | 'no-effect' | 'repeated-member' | 'no-voter-left';
 
 /**
- * `not-ready`: no entry of this leader's term is committed, or an earlier change may not be applied yet; ask again.
- * `no-snapshot`: the log goes back to the founding, see `RaftOptions.voters`.
+ * Result of proposing a membership change.
+ *
+ * - `not-ready`: no entry from this leader's term is committed, or an earlier change may not be applied yet. Retry
+ *   later.
+ * - `no-snapshot`: the log still goes back to the group's founding. See `RaftOptions.voters`.
  */
 export type ChangeResult =
   | { ok: true; index: number; term: number }
   | { ok: false; reason: 'not-leader' | 'transfer-in-progress' | 'not-ready' | 'no-snapshot' | ChangeRefusal };
 
 /**
- * The surface of `RaftNode` (node.ts), which is `new RaftNode(options, restored)`.
+ * The interface of `RaftNode` (node.ts), created with `new RaftNode(options, restored)`.
  *
- * Call `tick()` by a monotonic clock and catch up with all missed ticks after a pause (SIGSTOP, a busy loop)
- * *before* `step`, `leaseValid` or `readIndex`: a leader that slept must not believe in its old lease.
+ * Drive `tick()` from a monotonic clock. After a pause (SIGSTOP, a busy loop), replay all missed ticks *before* calling
+ * `step`, `leaseValid` or `readIndex`, so that a leader does not trust an expired lease.
  */
 export interface RaftMember {
   readonly id: NodeId;
@@ -101,43 +147,67 @@ export interface RaftMember {
   readonly leader: NodeId | null;
   readonly term: number;
   readonly commitIndex: number;
-  /** Highest index covered by an `advance()`d Ready. */
+  /** Highest index covered by a Ready for which `advance()` was called. */
   readonly appliedIndex: number;
   readonly lastIndex: number;
-  /** Index of the newest snapshot, 0 without one. */
+  /** Index of the latest snapshot, or 0 if there is none. */
   readonly snapshotIndex: number;
-  /** The log holds nothing up to here; a peer whose match is below it needs a snapshot and counts as pending for TiKV. */
+  /**
+   * Index up to which the log is truncated. A peer whose match index is lower needs a snapshot, and TiKV counts it as
+   * pending.
+   */
   readonly truncatedIndex: number;
-  /** In force here: of the last applied change or installed snapshot. Members behind are one or more changes behind. */
+  /**
+   * The configuration in effect on this member, from the last applied change or installed snapshot. Lagging members may
+   * be one or more changes behind.
+   */
   readonly membership: Membership;
   tick(): void;
   step(message: Message): void;
-  /** An entry is acknowledged when it comes back in `committed` with the returned index *and* term. Throws on `''`. */
+  /**
+   * Proposes an entry. It is acknowledged when it appears in `committed` with the returned index *and* term. Throws if
+   * `data` is `''`.
+   */
   propose(data: string): ProposeResult;
   /**
-   * Changes the group. It is done when it comes back in `committed` with the returned index and term, and `changes` of
-   * that Ready says what the group is now. One at a time: the next is refused until this one is applied here.
+   * Proposes a membership change. It is complete when it appears in `committed` with the returned index and term. That
+   * Ready's `changes` contains the new configuration. Further changes are refused until this one is applied here. A
+   * leader that is no longer a voter notifies the others and steps down when it applies the change.
    *
-   * A leader that is no voter any more steps down when it applies that, having told the others. Others may not know yet
-   * and still need the vote of a member that was removed: let it run until `progress()` shows that everybody who stays
-   * has applied its removal, and never start another member under its name.
+   * Members that have not yet learned of a removal may still need the removed member's vote. Keep that member running
+   * until `progress()` shows that all remaining members have applied the removal, and never reuse its name.
    */
   proposeChange(change: MembershipChange): ChangeResult;
-  /** To a voter that stays one: not to a learner, nor to a voter of the old half only. */
+  /**
+   * Transfers leadership to a voter. The target cannot be a learner, or a voter only in the old half of a joint
+   * configuration.
+   */
   transferLeader(to: NodeId): TransferResult;
-  /** Null if there is nothing to do or the last Ready is not advanced yet. */
+  /** Returns the pending work, or `null` if there is none or the previous Ready has not been advanced. */
   ready(): Ready | null;
   advance(): void;
-  /** `data` is the applied state at `upTo`, which must be applied. Truncates the log; the next Ready holds it in `compacted`. */
+  /**
+   * Truncates the log up to `upTo`, which must already be applied. `data` is the applied state at that index. The next
+   * Ready contains the snapshot in `compacted`.
+   */
   compact(upTo: number, data: string): void;
-  /** The transport lost messages to `peer`. */
+  /** Reports that the transport lost messages to `peer`. */
   reportUnreachable(peer: NodeId): void;
-  /** Calls an election now (with pre-vote). Ignored by a leader and while the lease of a leader may still hold. */
+  /**
+   * Starts an election now, beginning with a pre-vote. Ignored on a leader, and while a leader's lease may still be
+   * valid.
+   */
   campaign(): void;
-  /** Leader with a live lease: no other leader can exist now. Not enough for a read, see `readIndex`. */
+  /**
+   * Checks whether this member is the leader with a valid lease, so that no other leader can exist. This is not
+   * sufficient for a read. See `readIndex`.
+   */
   leaseValid(): boolean;
-  /** Serve a read from the state machine once it has applied this index; null: not possible here and now. */
+  /**
+   * Returns the index that the state machine must apply before serving a read, or `null` if this member cannot serve
+   * reads now.
+   */
   readIndex(): number | null;
-  /** Empty unless leader. */
+  /** Returns each peer's replication progress. Empty unless this member is the leader. */
   progress(): Map<NodeId, PeerProgress>;
 }

@@ -1,18 +1,18 @@
 import type { ChangeRefusal } from './member.js';
 import type { ChangeStep, Membership, NodeId } from './types.js';
 
-/** The configuration after a change, or why there is none. */
+/** The configuration after a change, or the reason why the change was refused. */
 export type ChangeOutcome = { ok: true; membership: Membership } | { ok: false; reason: ChangeRefusal };
 
 /**
- * What a member is, in TiKV's words. `leaving-voter`: votes in the old half only and is removed when the joint
- * configuration is left. `null`: not a member.
+ * A member's role, using TiKV's names. A `leaving-voter` votes only in the old half and is removed when the joint
+ * configuration is exited. `null` means that it is not a member.
  */
 export type MemberRole = 'voter' | 'learner' | 'incoming-voter' | 'demoting-voter' | 'leaving-voter' | null;
 
 const STANDING = { 'add-voter': 'voter', 'add-learner': 'learner', remove: null } as const;
 
-/** What `steps` make of a configuration (raft-rs: `Changer`). No steps: leave the joint configuration. */
+/** Applies `steps` to a configuration (raft-rs: `Changer`). An empty list exits the joint configuration. */
 export function changeMembership(membership: Membership, steps: readonly ChangeStep[]): ChangeOutcome {
   if (steps.length === 0) return leave(membership);
   if (isJoint(membership)) return { ok: false, reason: 'joint' };
@@ -28,7 +28,7 @@ export function isJoint({ outgoing }: Membership): boolean {
   return outgoing !== undefined;
 }
 
-/** What `id` is in this configuration. */
+/** Returns the role of `id` in this configuration. */
 export function roleIn({ voters, outgoing, learners, learnersNext }: Membership, id: NodeId): MemberRole {
   if (voters.includes(id)) return outgoing && !outgoing.includes(id) ? 'incoming-voter' : 'voter';
   if (learnersNext?.includes(id)) return 'demoting-voter';
@@ -36,12 +36,12 @@ export function roleIn({ voters, outgoing, learners, learnersNext }: Membership,
   return learners?.includes(id) ? 'learner' : null;
 }
 
-/** Everybody who gets the log. */
+/** Returns all members that receive the log. */
 export function membersOf({ voters, outgoing = [], learners = [] }: Membership): NodeId[] {
   return [...new Set([...voters, ...outgoing, ...learners])];
 }
 
-/** The configuration alone, of a snapshot for example. */
+/** Extracts only the configuration fields, for example from a snapshot. */
 export function membershipOf({ voters, learners = [], outgoing = [], learnersNext = [] }: Membership): Membership {
   return {
     voters: [...voters],
@@ -56,7 +56,10 @@ function leave({ voters, outgoing, learners = [], learnersNext = [] }: Membershi
   return { ok: true, membership: membershipOf({ voters, learners: [...learners, ...learnersNext] }) };
 }
 
-/** A voter that is demoted keeps its vote in the old half, so it becomes a learner only when that half is gone. */
+/**
+ * Applies one step. A demoted voter keeps its vote in the old half, so it becomes a learner only when the joint
+ * configuration is exited.
+ */
 function withStep({ voters, outgoing, learners, learnersNext }: Membership, { kind, id }: ChangeStep): Membership {
   const next = {
     voters: without(voters, id),

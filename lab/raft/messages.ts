@@ -1,27 +1,32 @@
 import type { Entry, NodeId, Snapshot } from './types.js';
 
-/* What members say to each other. */
+/* Fields common to all Raft messages. */
 
 interface Envelope {
   from: NodeId;
   to: NodeId;
-  /** The sender's term; in `pre-vote` and a granted `pre-vote-reply` the term the sender would like to lead. */
+  /**
+   * The sender's term. In `pre-vote` and a granted `pre-vote-reply`, this is the term that the candidate wants to lead.
+   */
   term: number;
 }
 
-/** Where a candidate's log ends. Voters refuse a log that ends before their own. */
+/** The end of a candidate's log. Voters reject a log that ends before their own. */
 export interface LogEnd {
   lastIndex: number;
   lastTerm: number;
 }
 
-/** An entry that the sender knows to be committed: whoever has it knows then, too. */
+/** An entry that the sender knows is committed. A receiver that has this entry can commit it too. */
 export interface CommitPoint {
   commit: number;
   commitTerm: number;
 }
 
-/** "Would you vote for me?" Changes no term, so a member that was cut off cannot depose a healthy leader. */
+/**
+ * Asks whether the receiver would grant its vote. No term changes, so a member that was partitioned cannot depose a
+ * healthy leader.
+ */
 export interface PreVote extends Envelope, LogEnd, CommitPoint {
   type: 'pre-vote';
 }
@@ -31,7 +36,10 @@ export interface PreVoteReply extends Envelope, CommitPoint {
   granted: boolean;
 }
 
-/** `handover`: the leader asked for this election, so voters do not wait for its lease to end. */
+/**
+ * A vote request. `handover` is true if the leader requested this election, in which case voters do not wait for its
+ * lease to expire.
+ */
 export interface Vote extends Envelope, LogEnd, CommitPoint {
   type: 'vote';
   handover: boolean;
@@ -51,14 +59,17 @@ export interface Append extends Envelope {
   commit: number;
 }
 
-/** The follower's log equals the leader's up to and including `match`. */
+/** Confirms that the follower's log matches the leader's up to and including `match`. */
 export interface Appended extends Envelope {
   type: 'append-reply';
   outcome: 'appended';
   match: number;
 }
 
-/** No entry at `prevIndex` with the leader's term; the logs may agree at (`hintIndex`, `hintTerm`), not after. */
+/**
+ * Reports that the follower has no entry at `prevIndex` with the leader's term. The logs may match at (`hintIndex`,
+ * `hintTerm`), but not after it.
+ */
 export interface AppendRefused extends Envelope {
   type: 'append-reply';
   outcome: 'refused';
@@ -67,7 +78,10 @@ export interface AppendRefused extends Envelope {
   hintTerm: number;
 }
 
-/** `sentAt` is in ticks of the leader and comes back in the reply: a lease counts from the sending, not from the answer. */
+/**
+ * A leader's heartbeat. `sentAt` is in leader ticks and is echoed in the reply, because a lease counts from the time of
+ * sending.
+ */
 export interface Heartbeat extends Envelope {
   type: 'heartbeat';
   commit: number;
@@ -77,28 +91,28 @@ export interface Heartbeat extends Envelope {
 export interface HeartbeatReply extends Envelope {
   type: 'heartbeat-reply';
   sentAt: number;
-  /** How far the sender has applied the log. */
+  /** The sender's applied index. */
   applied: number;
 }
 
-/** For a follower whose next entry the leader no longer has. */
+/** A snapshot for a follower whose next entry the leader no longer has. */
 export interface InstallSnapshot extends Envelope {
   type: 'snapshot';
   snapshot: Snapshot;
 }
 
-/** "Start an election now", to the target of a transfer whose log ends at `lastIndex`, as the leader's does. */
+/** Tells the target of a transfer to start an election now. Both its log and the leader's end at `lastIndex`. */
 export interface TimeoutNow extends Envelope {
   type: 'timeout-now';
   lastIndex: number;
 }
 
-/** Answer to a leader of an older term: there is a newer one. */
+/** Notifies a leader from an older term that a newer term exists. */
 export interface Outdated extends Envelope {
   type: 'outdated';
 }
 
-/** Everything members say to each other. Plain JSON; may be lost, repeated, delayed and reordered by the network. */
+/** Any message between members. Messages are plain JSON, and the network may lose, duplicate, delay or reorder them. */
 export type Message =
   | PreVote
   | PreVoteReply

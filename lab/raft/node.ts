@@ -28,11 +28,14 @@ import { appendOwn, becomeFollower } from './roles.js';
 import { continueTransfer, expireTransfer, startTransfer } from './transfer.js';
 import type { Membership, MembershipChange, NodeId, RaftRestored } from './types.js';
 
-/** One member of one Raft group: pure, no clock, no I/O. What each call means stands at `RaftMember`. */
+/**
+ * One member of one Raft group. It is pure, with no clock and no I/O. See `RaftMember` for the documentation of each
+ * method.
+ */
 export class RaftNode implements RaftMember {
   protected readonly core: Core;
 
-  /** Throws `RangeError` on impossible options, `Error` if the restored log ends before its commit index. */
+  /** Throws `RangeError` for invalid options, and `Error` if the restored log ends before its commit index. */
   constructor(options: RaftOptions, restored: RaftRestored) {
     this.core = new Core(options, restored);
   }
@@ -85,7 +88,8 @@ export class RaftNode implements RaftMember {
 
   step(message: Message): void {
     const { core } = this;
-    // Who is a stranger here may be a member by a change that has not come through yet: only what is asked for counts.
+    // Accept unknown senders, which may have joined through a change not yet applied here. Only responses that this
+    // member requested are counted.
     if (message.to !== core.id || message.from === core.id) return;
     if (message.type === 'vote' && !message.handover && isPromised(core)) return;
     if (message.term > core.term && !asksOnly(message)) becomeFollower(core, { term: message.term, leader: null });
@@ -117,7 +121,7 @@ export class RaftNode implements RaftMember {
     finishReady(this.core);
   }
 
-  /** Throws `RangeError` if `upTo` is not applied yet. Does nothing if a snapshot that new exists. */
+  /** Throws `RangeError` if `upTo` is not applied yet. Does nothing if a snapshot at or after that index exists. */
   compact(upTo: number, data: string): void {
     const { log, trailingEntries } = this.core;
     if (upTo > log.applied) throw new RangeError(`cannot compact to ${upTo}: applied is ${log.applied}`);
@@ -129,7 +133,7 @@ export class RaftNode implements RaftMember {
 
   reportUnreachable(peer: NodeId): void {
     const progress = this.core.peers.get(peer);
-    // A probe or snapshot that was lost is repeated by itself; reports about it would repeat it without end.
+    // Lost probes and snapshots are retried automatically. Reacting to reports about them would retry endlessly.
     if (progress?.state === 'replicate') progress.probe(progress.match + 1);
   }
 
@@ -160,7 +164,7 @@ function tickLeader(core: Core): void {
   if (core.elapsed % core.heartbeatTicks === 0) sendHeartbeats(core);
 }
 
-/** A question about a future term does not bring that term about. */
+/** Checks whether a message only asks about a future term, in which case it must not advance the current term. */
 function asksOnly(message: Message): boolean {
   return message.type === 'pre-vote' || (message.type === 'pre-vote-reply' && message.granted);
 }
@@ -209,7 +213,7 @@ function handle(core: Core, message: Message): void {
       onTimeoutNow(core, message);
       break;
     case 'outdated':
-      // Its term has been taken over in `step`; there is nothing else in it.
+      // `step` has already adopted the term, which is all that this message contains.
       break;
   }
 }

@@ -3,10 +3,10 @@ import type { Ready } from './member.js';
 import { adopt, changesIn } from './reconfigure.js';
 import { advanceCommit, sendAppends } from './replication.js';
 
-/** Taken once: a global is slow to look up in the module context in which the simulation is tested. */
+/** Cached because global lookups are slow in the module context in which the simulation tests run. */
 const { max, min } = Math;
 
-/** Collects all work since the last Ready; null if there is none or the last one is not done. */
+/** Collects all work since the last Ready. Returns `null` if there is none or the last Ready is not finished. */
 export function takeReady(core: Core): Ready | null {
   if (core.inFlight) return null;
   sendAppends(core);
@@ -16,11 +16,11 @@ export function takeReady(core: Core): Ready | null {
   return ready;
 }
 
-/** The Ready is persisted, sent and applied. */
+/** Records that the current Ready has been persisted, sent and applied. */
 export function finishReady(core: Core): void {
   if (!core.inFlight) throw new Error('advance() without a Ready');
   const { log } = core;
-  // Entries that were replaced meanwhile are not durable, whatever the disk said.
+  // Entries that were replaced in the meantime are not durable, even though the write succeeded.
   log.durable = max(log.durable, min(core.inFlight.durable, log.handed));
   const { applied, changes } = core.inFlight;
   log.applied = applied;

@@ -1,26 +1,29 @@
 import type { PeerProgress, ReplicationState } from './member.js';
 import type { NodeId } from './types.js';
 
-/** Taken once: a global is slow to look up in the module context in which the simulation is tested. */
+/** Cached because global lookups are slow in the module context in which the simulation tests run. */
 const { max } = Math;
 
-/** Unacknowledged entries a leader sends ahead to one follower before it waits. */
+/** Maximum number of unacknowledged entries that a leader sends to one follower. */
 const WINDOW_ENTRIES = 512;
 
-/** What a leader knows about one other member. Times are in the leader's ticks. */
+/** A leader's replication state for one other member. Times are in leader ticks. */
 export class Progress {
   readonly id: NodeId;
   match = 0;
   applied = 0;
   next: number;
   state: ReplicationState = 'probe';
-  /** When the last answer of any kind came. */
+  /** Time of the last response of any kind. */
   heardAt: number;
-  /** Sending time of the newest heartbeat that was answered: what a lease counts from. */
+  /** Send time of the latest acknowledged heartbeat, from which the lease counts. */
   leaseAt = Number.NEGATIVE_INFINITY;
-  /** A probe is on its way; the next one waits for an answer. */
+  /** True while a probe is in flight. The next probe waits for a response. */
   probing = false;
-  /** Entries are missing although all were sent: some append may be lost, so ask with an empty one. */
+  /**
+   * True if the peer lacks entries that were already sent. An append may have been lost, so the leader checks with an
+   * empty one.
+   */
   doubted = false;
   /** Highest commit index sent. */
   commitSent = 0;
@@ -42,7 +45,7 @@ export class Progress {
     this.probing = false;
   }
 
-  /** Start over from `next`, one message at a time. */
+  /** Restarts replication from `next`, one message at a time. */
   probe(next: number): void {
     this.state = 'probe';
     this.next = max(next, this.match + 1);
@@ -60,7 +63,7 @@ export class Progress {
     this.snapshotSentAt = now;
   }
 
-  /** Is a refusal of `prevIndex` about what was sent last, and not an old message? */
+  /** Checks whether a rejection of `prevIndex` refers to the latest append, as opposed to a stale one. */
   isCurrentRefusal(prevIndex: number): boolean {
     return this.state === 'probe' ? prevIndex === this.next - 1 : prevIndex > this.match;
   }

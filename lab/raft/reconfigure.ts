@@ -7,7 +7,7 @@ import { appendOwn, becomeFollower, trackPeers } from './roles.js';
 import { cancelTransfer } from './transfer.js';
 import type { Entry, Installed, Membership, MembershipChange } from './types.js';
 
-/** Puts a change into the leader's log. */
+/** Appends a membership change to the leader's log. */
 export function proposeChange(core: Core, { steps, data }: MembershipChange): ChangeResult {
   const { log, term } = core;
   if (core.role !== 'leader') return { ok: false, reason: 'not-leader' };
@@ -20,7 +20,10 @@ export function proposeChange(core: Core, { steps, data }: MembershipChange): Ch
   return { ok: true, index: core.changesFrom, term };
 }
 
-/** What the changes among `committed` make of the group, one by one. Throws on one that no leader can have proposed. */
+/**
+ * Returns the configuration that results from each membership change in `committed`. Throws on a change that no leader
+ * could have proposed.
+ */
 export function changesIn(core: Core, committed: readonly Entry[]): Installed[] {
   const changes: Installed[] = [];
   let { membership } = core.electorate;
@@ -34,7 +37,7 @@ export function changesIn(core: Core, committed: readonly Entry[]): Installed[] 
   return changes;
 }
 
-/** Puts an applied change into force, unless a snapshot that came meanwhile holds it already. */
+/** Puts an applied change into effect, unless a snapshot received in the meantime already includes it. */
 export function adopt(core: Core, change: Installed): void {
   const last = core.memberships.at(-1) ?? core.memberships[0];
   if (change.index <= last.index) return;
@@ -43,13 +46,19 @@ export function adopt(core: Core, change: Installed): void {
   if (core.role === 'leader') goOnLeading(core);
 }
 
-/** The configuration in force at `index`, which is applied and not before the newest snapshot; forgets older ones. */
+/**
+ * Returns the configuration in effect at `index`, and discards older ones. `index` must be applied and not before the
+ * latest snapshot.
+ */
 export function membershipAt(core: Core, index: number): Membership {
   while ((core.memberships[1]?.index ?? Number.POSITIVE_INFINITY) <= index) core.memberships.shift();
   return membershipOf(core.memberships[0].membership);
 }
 
-/** Those who have the change but not its commit would miss a leader that just went, so they are told before. */
+/**
+ * Updates the leader after a membership change. A leader that is no longer a voter first sends the commit index and
+ * then steps down, because followers that have the change may not know that it is committed.
+ */
 function goOnLeading(core: Core): void {
   if (!core.isVoter) {
     sendAppends(core);

@@ -5,7 +5,7 @@ import type { Append, Appended, AppendRefused, Heartbeat, HeartbeatReply, Instal
 import type { Progress } from './progress.js';
 import { hearLeader } from './roles.js';
 
-/** Taken once: a global is slow to look up in the module context in which the simulation is tested. */
+/** Cached because global lookups are slow in the module context in which the simulation tests run. */
 const { max, min } = Math;
 
 export function sendHeartbeats(core: Core): void {
@@ -15,7 +15,10 @@ export function sendHeartbeats(core: Core): void {
   }
 }
 
-/** Puts what each follower still needs into the outbox. Called once per Ready, so proposals in between share messages. */
+/**
+ * Queues the entries that each follower still needs. Called once per Ready, so that proposals made in between are
+ * batched.
+ */
 export function sendAppends(core: Core): void {
   for (const peer of core.peers.values()) {
     const isCut = peer.state !== 'snapshot' && peer.next <= core.log.base.index;
@@ -25,7 +28,10 @@ export function sendAppends(core: Core): void {
   }
 }
 
-/** Commits what is durable on a majority (of each half, while joint), but by counting only entries of the own term (Raft, section 5.4.2). */
+/**
+ * Commits entries that are durable on a majority (of each half, if joint). Only entries from the current term are
+ * committed by counting replicas (Raft, section 5.4.2).
+ */
 export function advanceCommit(core: Core): void {
   const { durable } = core.log;
   const reached = core.electorate.agreed((id) => (id === core.id ? durable : (core.peers.get(id)?.match ?? 0)));
@@ -34,7 +40,7 @@ export function advanceCommit(core: Core): void {
 
 export function onAppend(core: Core, message: Append): void {
   hearLeader(core, message.from);
-  // The log does not say who founded the group, so whoever joins waits for a snapshot.
+  // The log does not record the founding members, so a joining member waits for a snapshot.
   if (message.prevIndex === 0 && core.electorate.members.length === 0) return;
   const merge = core.log.merge(message);
   const { from: to, prevIndex } = message;
@@ -92,7 +98,7 @@ function onRefused(core: Core, peer: Progress, { prevIndex, hintIndex, hintTerm 
 }
 
 function install(core: Core, snapshot: InstallSnapshot['snapshot']): void {
-  // The log already holds all of it: keep the entries behind it.
+  // The log already contains everything in the snapshot, so keep the entries after it.
   if (core.log.termAt(snapshot.index) === snapshot.term) {
     core.log.commitTo(snapshot.index);
     return;
@@ -115,7 +121,7 @@ function stream(core: Core, peer: Progress): void {
   if (peer.doubted || peer.commitSent < core.log.commit) sendAppend(core, peer);
 }
 
-/** Returns the number of entries sent; none if the follower's window is full. */
+/** Sends one append and returns the number of entries in it, which is 0 if the follower's window is full. */
 function sendAppend(core: Core, peer: Progress): number {
   const { log } = core;
   const prevIndex = peer.next - 1;

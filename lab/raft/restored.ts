@@ -1,15 +1,15 @@
 import type { Ready } from './member.js';
 import type { RaftRestored } from './types.js';
 
-/** The part of a Ready that goes to disk. A seed layout may write one by hand. */
+/** The part of a Ready that is written to disk. A seed layout may construct one directly. */
 export type Persistable = Pick<Ready, 'hardState' | 'entries' | 'snapshot' | 'compacted'>;
 
-/** The disk of a member that has never run: it made no promise and may vote at once. */
+/** Returns the disk state of a member that has never run. No lease depends on it, so it may vote immediately. */
 export function blankRestored(): RaftRestored {
   return { hardState: { term: 0, vote: null, commit: 0 }, entries: [], snapshot: null };
 }
 
-/** Changes `disk` to what it holds once `ready` is written. Replaying all writes in order gives the state after a restart. */
+/** Applies the writes in `ready` to `disk` in place. Replaying all writes in order gives the state after a restart. */
 export function persist(disk: RaftRestored, ready: Persistable): void {
   if (ready.snapshot) {
     disk.snapshot = ready.snapshot;

@@ -2,9 +2,11 @@ import type { Core } from './core.js';
 import { Progress } from './progress.js';
 import type { ChangeStep, NodeId } from './types.js';
 
-/** Follows `leader`, or nobody yet, in `term`, which is this member's term or a later one. */
+/**
+ * Becomes a follower in `term`, which must be the current term or a later one. `leader` is `null` if none is known yet.
+ */
 export function becomeFollower(core: Core, { term, leader }: { term: number; leader: NodeId | null }): void {
-  // A leader that steps down gave its promise to nobody but itself.
+  // A leader that steps down may vote immediately, because the only lease that depended on it was its own.
   if (core.role === 'leader') core.sinceLeader = core.electionTicks;
   if (core.role === 'leader' || term > core.term) core.resetTimer();
   if (term > core.term) core.vote = null;
@@ -17,7 +19,10 @@ export function becomeFollower(core: Core, { term, leader }: { term: number; lea
   core.transfer = null;
 }
 
-/** A live leader of this term spoke: follow it, and promise it the lease. Throws if this member leads the same term. */
+/**
+ * Handles contact from a live leader of this term by following it and honouring its lease. Throws if this member is the
+ * leader of the same term.
+ */
 export function hearLeader(core: Core, leader: NodeId): void {
   if (core.role === 'leader') throw new Error(`two leaders in term ${core.term}: ${core.id} and ${leader}`);
   if (core.role !== 'follower') becomeFollower(core, { term: core.term, leader });
@@ -44,7 +49,10 @@ export function becomeCandidate(core: Core, { handover }: { handover: boolean })
   core.resetTimer();
 }
 
-/** Starts the term with a no-op: earlier entries are committed only together with one of the own term (Raft, section 5.4.2). */
+/**
+ * Becomes the leader and appends a no-op. Earlier entries can be committed only together with an entry from the current
+ * term (Raft, section 5.4.2).
+ */
 export function becomeLeader(core: Core): void {
   core.role = 'leader';
   core.leader = core.id;
@@ -56,7 +64,7 @@ export function becomeLeader(core: Core): void {
   appendSeal(core);
 }
 
-/** Follows exactly the members of the configuration in force; a new one gets the benefit of the doubt. */
+/** Syncs the tracked peers with the current configuration. A new member initially counts as active. */
 export function trackPeers(core: Core): void {
   const { electorate, now, peers } = core;
   const next = core.log.lastIndex + 1;
@@ -66,12 +74,12 @@ export function trackPeers(core: Core): void {
   }
 }
 
-/** A no-op of the own term; reads wait until it is committed. */
+/** Appends a no-op in the current term. Reads wait until it is committed. */
 export function appendSeal(core: Core): void {
   core.readsFrom = appendOwn(core, '');
 }
 
-/** Appends to the leader's log; the next Ready writes and sends it. Returns the index. */
+/** Appends an entry to the leader's log and returns its index. The next Ready writes and sends it. */
 export function appendOwn(core: Core, data: string, change?: ChangeStep[]): number {
   const index = core.log.lastIndex + 1;
   core.log.push({ term: core.term, index, data, ...(change && { change }) });

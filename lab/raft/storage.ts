@@ -7,41 +7,43 @@ import type { RaftRestored } from './types.js';
 import { decodeFrames, encodeFrame } from './wal-frames.js';
 
 const FILE = 'raft.wal';
-/** First bytes of the file: what it is, and the version of its format. */
+/** Magic bytes at the start of the file, which identify its format and version. */
 const MAGIC = Buffer.from('RAFTWAL1');
-/** Linux's number of the file system that is in memory, where a sync does nothing. */
+/** Linux file system type of tmpfs, where a sync does nothing. */
 const TMPFS = 0x01021994;
 const DEFAULT_COMPACT_AT_BYTES = 4 * 1024 * 1024;
 
-/** One group's share of a batch. A seed layout may write the first state of a group by hand. */
+/** One group's part of a batch. A seed layout may construct a group's initial state directly. */
 export interface GroupWrite {
   /** The adapter's name for the group, e.g. a region id. */
   group: string;
   ready: Persistable & Pick<Ready, 'mustSync'>;
-  /** Before the rest of this write everything about the group is forgotten: its member is gone, or another one begins. */
+  /**
+   * Erases all stored state of the group before the rest of this write. Used when its member is removed or replaced.
+   */
   erase?: true;
-  /** What the adapter must know about the group beside Raft's own state; replaces the last note. */
+  /** Adapter metadata about the group, stored alongside the Raft state. Replaces the previous note. */
   note?: string;
 }
 
-/** What the disk knows of one group. */
+/** The persisted state of one group. */
 export interface StoredGroup extends RaftRestored {
   note?: string;
 }
 
 export interface StorageOptions {
   dir: string;
-  /** The file is rewritten when it is this large *and* twice as large as after the last rewrite. Default 4 MiB. */
+  /** The file is rewritten once it exceeds this size *and* has doubled since the last rewrite. Defaults to 4 MiB. */
   compactAtBytes?: number;
-  /** Makes what was written to `file` durable. Default fdatasync. */
+  /** Makes the data written to `file` durable. Defaults to fdatasync. */
   sync?: (file: FileHandle) => Promise<void>;
 }
 
 export interface OpenedStorage {
   storage: RaftStorage;
-  /** State of each group ever saved; a group that is missing starts from `blankRestored()`. */
+  /** State of every group that was ever saved. A missing group starts from `blankRestored()`. */
   groups: Map<string, StoredGroup>;
-  /** Size of the torn tail that was cut off; worth a line in the log. */
+  /** Size of the torn tail that was discarded. The caller should log it. */
   droppedBytes: number;
 }
 
@@ -54,8 +56,8 @@ interface Deps {
 }
 
 /**
- * Opens or creates the write-ahead log in `dir`. One process at a time may have it open.
- * Throws if `raft.wal` exists and is not one of ours, or if the file system refuses.
+ * Opens or creates the write-ahead log in `dir`. Only one process may have it open at a time. Throws if an existing
+ * `raft.wal` has a different format, or on a file system error.
  */
 export async function openStorage({ dir, compactAtBytes, sync }: StorageOptions): Promise<OpenedStorage> {
   await mkdir(dir, { recursive: true });
@@ -75,7 +77,10 @@ export async function openStorage({ dir, compactAtBytes, sync }: StorageOptions)
   return { storage, groups: new Map(copies), droppedBytes };
 }
 
-/** Append-only log of many Raft groups in one file, so that one fsync serves a batch of them. Made by `openStorage`. */
+/**
+ * An append-only log that stores many Raft groups in one file, so that one fsync covers a whole batch. Created by
+ * `openStorage`.
+ */
 export class RaftStorage {
   private file: FileHandle | null = null;
   private rewrittenBytes = 0;
@@ -84,9 +89,11 @@ export class RaftStorage {
   constructor(private readonly deps: Deps) {}
 
   /**
-   * Writes the batch as one frame (after a crash all of it is there or nothing) and syncs it if any of it must be.
-   * Resolves when that is done; calls are served in order. After a failure every later call fails with the same
-   * error: what a failed fsync left on the disk is unknown, so only a restart may go on.
+   * Writes the batch atomically as one frame, and syncs it if any write requires that. Calls are processed in order and
+   * resolve once the write is complete.
+   *
+   * After a failure, every later call fails with the same error. The disk contents are unknown after a failed fsync, so
+   * the process must restart.
    */
   save(batch: GroupWrite[]): Promise<void> {
     const writes = batch.filter(hasContent);
@@ -94,20 +101,25 @@ export class RaftStorage {
     return this.queue;
   }
 
-  /** Waits for what was saved before; does not throw because of an earlier failed save. */
+  /** Waits for pending saves and closes the file. Does not rethrow earlier save failures. */
   async close(): Promise<void> {
     await this.queue.catch(() => undefined);
     await this.file?.close();
     this.file = null;
   }
 
-  /** Goes on with the file as it is. What a killed process wrote without a sync must be durable before anyone relies on it. */
+  /**
+   * Continues with the existing file. Syncs it first, because a killed process may have left writes that are not yet
+   * durable.
+   */
   async resume(): Promise<void> {
     this.file = await open(this.path, 'a');
     await this.deps.sync(this.file);
   }
 
-  /** Replaces the file by one that holds only the present state. A crash leaves either the old or the new one. */
+  /**
+   * Replaces the file with one that contains only the current state. A crash leaves either the old file or the new one.
+   */
   async rewrite(): Promise<void> {
     const content = Buffer.concat([MAGIC, ...[...this.deps.groups].map(groupFrame)]);
     const temporary = `${this.path}.new`;
@@ -126,7 +138,7 @@ export class RaftStorage {
   private async write(writes: GroupWrite[]): Promise<void> {
     if (!this.file) throw new Error(`${this.path} is closed`);
     const frame = encodeFrame(JSON.stringify(writes.map(toRecord)));
-    // Into the kernel's cache: to wake another thread for it costs more than the write.
+    // This writes only to the page cache, which is cheaper than waking another thread.
     appendFileSync(this.file.fd, frame);
     if (writes.some(({ ready }) => ready.mustSync)) await this.deps.sync(this.file);
     this.deps.bytes += frame.length;
@@ -161,10 +173,10 @@ async function readIfThere(path: string): Promise<Buffer | null> {
   }
 }
 
-/** A write as it stands in the file. */
+/** A write as stored in the file. */
 type Recorded = Omit<GroupWrite, 'ready'> & { ready: Persistable };
 
-/** Changes `groups` to what the disk holds once `writes` are on it. */
+/** Applies `writes` to `groups` in place, so that it reflects the state on disk. */
 export function replay(groups: Map<string, StoredGroup>, writes: readonly Recorded[]): void {
   for (const { group, ready, erase, note } of writes) {
     const known = erase ? undefined : groups.get(group);

@@ -3,7 +3,10 @@ import type { TransferResult } from './member.js';
 import { appendSeal } from './roles.js';
 import type { NodeId } from './types.js';
 
-/** Starts to hand the leadership to `to`. Proposals and lease reads are refused until it is done or given up. */
+/**
+ * Starts transferring leadership to `to`. Proposals and lease reads are refused until the transfer completes or is
+ * abandoned.
+ */
 export function startTransfer(core: Core, to: NodeId): TransferResult {
   if (core.role !== 'leader') return { ok: false, reason: 'not-leader' };
   if (to === core.id) return { ok: false, reason: 'already-leader' };
@@ -15,7 +18,10 @@ export function startTransfer(core: Core, to: NodeId): TransferResult {
   return { ok: true };
 }
 
-/** Tells the target to start an election once its log is complete; repeated at each sign of life, as messages get lost. */
+/**
+ * Tells the target to start an election once its log has caught up. Repeated on every response from the target, because
+ * messages can be lost.
+ */
 export function continueTransfer(core: Core, heardFrom: NodeId): void {
   const { transfer } = core;
   if (transfer?.to !== heardFrom) return;
@@ -25,14 +31,14 @@ export function continueTransfer(core: Core, heardFrom: NodeId): void {
   transfer.sent = true;
 }
 
-/** Gives up after an election timeout. */
+/** Abandons a transfer after one election timeout. */
 export function expireTransfer(core: Core): void {
   if (core.transfer && core.now - core.transfer.startedAt >= core.electionTicks) cancelTransfer(core);
 }
 
 /**
- * The request may still be under way and voters would obey it in spite of their promise, so the lease counts only
- * after a further entry is committed: from then on that request cannot win.
+ * Cancels a transfer. The request may still be in flight, and voters would honour it despite the lease. The lease
+ * therefore becomes valid again only after another entry is committed, at which point that request can no longer win.
  */
 export function cancelTransfer(core: Core): void {
   const { transfer } = core;

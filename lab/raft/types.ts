@@ -1,49 +1,50 @@
-/* What a group of the Raft core is made of: who belongs to it, its log, and what a member keeps. */
+/* Types for a Raft group's membership, log and persisted state. */
 
 /** The adapter's name for one member of a group, e.g. `1001` (a peer of a region) or `pd-0`. */
 export type NodeId = string;
 
 /**
- * Who belongs to a group. What is absent is empty, so a group that never changed is `{voters}` alone.
+ * The members of a group. Omitted fields are empty, so a group that never changed is just `{voters}`.
  *
- * While `outgoing` is there the configuration is joint (Raft dissertation, section 4.3): elections, commits and leases
- * need a majority of `voters`, the new half, *and* one of `outgoing`, the old half.
+ * If `outgoing` is present, the configuration is joint (Raft dissertation, section 4.3). Elections, commits and leases
+ * then need a majority of both `voters` (the new half) *and* `outgoing` (the old half).
  */
 export interface Membership {
-  /** A member that joins a running group has none until the leader's first snapshot. */
+  /** Empty on a member that joins a running group, until it receives the leader's first snapshot. */
   voters: NodeId[];
-  /** Get log and snapshots. Nobody asks for their votes or counts what they hold. */
+  /** Members that receive the log and snapshots, but do not vote or count towards quorum. */
   learners?: NodeId[];
   outgoing?: NodeId[];
-  /** Voters of the old half that become learners when the joint configuration is left. */
+  /** Voters of the old half that become learners when the joint configuration is exited. */
   learnersNext?: NodeId[];
 }
 
-/** `add-voter` promotes a learner, `add-learner` demotes a voter. */
+/** One step of a membership change. `add-voter` also promotes a learner, and `add-learner` also demotes a voter. */
 export interface ChangeStep {
   kind: 'add-voter' | 'add-learner' | 'remove';
   id: NodeId;
 }
 
 /**
- * One step is made at once. Several enter a joint configuration; none at all leaves it (raft-rs: `ConfChangeV2` with an
- * explicit transition, which is what TiKV proposes). A joint configuration is never left by itself.
+ * A membership change. A single step is applied directly, several steps enter a joint configuration, and an empty list
+ * exits it. A joint configuration is never exited automatically. This matches what TiKV proposes (raft-rs:
+ * `ConfChangeV2` with an explicit transition).
  */
 export interface MembershipChange {
   steps: ChangeStep[];
-  /** What else the state machine must know, e.g. on which store a new peer is. */
+  /** Extra data for the state machine, e.g. the store of a new peer. */
   data: string;
 }
 
-/** The configuration in force from the entry at `index` on. */
+/** The configuration in effect from the entry at `index` onwards. */
 export interface Installed {
   index: number;
   membership: Membership;
 }
 
 /**
- * One log entry. `data` is opaque text; `''` without `change` is the no-op of a leader and must change nothing when
- * applied. `change`: the steps of a membership change.
+ * One log entry. `data` is opaque text, and `change` contains the steps of a membership change. An entry with `''` as
+ * data and no `change` is a leader's no-op, which must have no effect when applied.
  */
 export interface Entry {
   term: number;
@@ -52,21 +53,30 @@ export interface Entry {
   change?: ChangeStep[];
 }
 
-/** What a member must never forget. `commit` may lag after a crash, `term` and `vote` may not. A new group starts with term 0. */
+/**
+ * State that a member must persist. After a crash, `commit` may be stale, but `term` and `vote` must not be. A new
+ * group starts at term 0.
+ */
 export interface HardState {
   term: number;
   vote: NodeId | null;
   commit: number;
 }
 
-/** The applied state at `index`, with the configuration that was in force there. `data` is opaque text made by the adapter. */
+/**
+ * The applied state at `index`, with the configuration in effect at that point. `data` is opaque text created by the
+ * adapter.
+ */
 export interface Snapshot extends Membership {
   index: number;
   term: number;
   data: string;
 }
 
-/** What the disk gave back. A new group: term 0, vote null, commit = snapshot index or 0, no entries. */
+/**
+ * State restored from disk. A new group has term 0, a `null` vote, no entries, and a commit index equal to its snapshot
+ * index or 0.
+ */
 export interface RaftRestored {
   hardState: HardState;
   /** Entries after `snapshot`, without gaps. */

@@ -2,13 +2,19 @@ import { crc32 } from 'node:zlib';
 
 const HEADER_BYTES = 8;
 
-/** Whole frames read from the start of a file, and where the last of them ends. What lies behind that was never synced. */
+/**
+ * The complete frames at the start of a file, and the offset at which they end. Anything after that offset was never
+ * synced.
+ */
 export interface ReadFrames {
   payloads: string[];
   validBytes: number;
 }
 
-/** `length` and CRC-32 of the payload (both u32, little endian), then the payload, which must not be empty. */
+/**
+ * Encodes a frame as the payload's length and CRC-32 (both little-endian u32), followed by the payload. The payload
+ * must not be empty.
+ */
 export function encodeFrame(payload: string): Buffer {
   const body = Buffer.from(payload, 'utf8');
   if (body.length === 0) throw new RangeError('an empty frame cannot be told from a tail of zeros');
@@ -18,7 +24,7 @@ export function encodeFrame(payload: string): Buffer {
   return Buffer.concat([header, body]);
 }
 
-/** Reads frames from `start` up to the first that is cut off or whose CRC is wrong. */
+/** Reads frames from `start`, stopping at the first one that is truncated or has a bad CRC. */
 export function decodeFrames(bytes: Buffer, start: number): ReadFrames {
   const payloads: string[] = [];
   let at = start;
@@ -33,7 +39,7 @@ function bodyAt(bytes: Buffer, at: number): Buffer | null {
   if (at + HEADER_BYTES > bytes.length) return null;
   const length = bytes.readUInt32LE(at);
   const body = bytes.subarray(at + HEADER_BYTES, at + HEADER_BYTES + length);
-  // Some file systems leave zeros behind the synced part after a crash.
+  // After a crash, some file systems leave zeros after the synced data.
   if (length === 0 || body.length < length) return null;
   return crc32(body) === bytes.readUInt32LE(at + 4) ? body : null;
 }

@@ -1,9 +1,9 @@
 import { type CondaArchive, downloadFromConda } from '../conda.js';
 
-/** The last line that is free software by any reading (BSD). */
+/** The last release line that is unambiguously free software (BSD licence). */
 export const REDIS_VERSION = '7.2.11';
 
-/** All that the server needs beside the C library. */
+/** All packages that the server needs apart from the C library. */
 const ARCHIVES: Readonly<Record<string, readonly CondaArchive[]>> = {
   'linux-x64': [
     {
@@ -19,7 +19,7 @@ const ARCHIVES: Readonly<Record<string, readonly CondaArchive[]>> = {
   ],
 };
 
-/** Fetches Redis into `folder`, as `downloadFromConda` does. */
+/** Downloads Redis into `folder` using `downloadFromConda`. */
 export async function downloadRedis(folder: string): Promise<void> {
   const platform = `${process.platform}-${process.arch}`;
   const archives = ARCHIVES[platform];

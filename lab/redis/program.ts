@@ -5,31 +5,39 @@ import { MedicError } from '../../src/domain/errors.js';
 import { cacheOf } from '../conda.js';
 import { downloadRedis, REDIS_VERSION } from './download.js';
 
-/** A real Redis that can be started here. `server --sentinel` is Sentinel. */
+/** A real Redis installation that can run on this machine. `server --sentinel` runs Sentinel. */
 export interface RedisProgram {
-  /** Absolute. */
+  /** Absolute path of `redis-server`. */
   readonly server: string;
-  /** `redis-cli`, which lies beside it. */
+  /** Path of `redis-cli`, in the same directory as the server. */
   readonly cli: string;
   readonly version: string;
 }
 
-/** How to look for one. */
+/** Options for locating Redis. */
 export interface RedisSearch {
   readonly env?: NodeJS.ProcessEnv;
-  /** Default: what is not here is fetched. */
+  /**
+   * Controls whether Redis is downloaded when none is found.
+   *
+   * @default 'if-missing'
+   */
   readonly fetch?: 'if-missing' | 'never';
-  /** Hears what is being fetched. */
+  /** Receives a progress message when a download starts. */
   readonly tell?: (what: string) => void;
 }
 
-/** Sentinel announces its nodes and scripts take keys as the lab needs it from here on. */
+/**
+ * Minimum Redis version. The lab depends on how Sentinel announces its nodes, and how scripts take keys, from this
+ * version on.
+ */
 const FLOOR = '6.2.0';
 
 /**
- * Finds or fetches a Redis: `REDIS_SERVER_PATH` (an unusable one is an error, never passed over), PATH, an earlier download, conda-forge.
+ * Finds or downloads Redis. Tries `REDIS_SERVER_PATH`, PATH, an earlier download and conda-forge, in that order. An
+ * unusable `REDIS_SERVER_PATH` is an error, with no fallback.
  *
- * @throws MedicError `MEDIC_LAB_FAILED` naming everything that was tried
+ * @throws MedicError `MEDIC_LAB_FAILED`, listing everything that was tried.
  */
 export async function redisProgram({ env = process.env, fetch = 'if-missing', tell }: RedisSearch = {}) {
   const named = env.REDIS_SERVER_PATH;

@@ -8,19 +8,25 @@ export interface AddressesOptions {
   readonly log: Log;
 }
 
-/** Where the other stores listen: from disk, so that a restart needs nobody, and refreshed from PD when one moved. */
+/**
+ * Addresses of the other stores. They are persisted, so that a restart does not depend on PD, and are refreshed from PD
+ * when a store moves.
+ */
 export interface Addresses {
   of(storeId: number): string | undefined;
   readonly storeIds: readonly number[];
   learn(book: AddressBook): void;
-  /** Asks PD, not more than a few times per second for each store; an unreachable PD or an unchanged address changes nothing. */
+  /**
+   * Fetches a store's address from PD, at most a few times per second per store. Does nothing if PD is unreachable or
+   * the address is unchanged.
+   */
   refresh(storeId: number): Promise<void>;
 }
 
-/** Whoever has messages for a store asks again and again. */
+/** Minimum interval between lookups of one store. Senders with messages for that store request lookups repeatedly. */
 const ASK_AGAIN_MS = 300;
 
-/** Starts with what the data directory remembers. */
+/** Opens the address book with the addresses saved in the data directory. */
 export function openAddresses({ files, link, log }: AddressesOptions): Addresses {
   let book: AddressBook = files.addresses();
   const asked = new Set<number>();

@@ -1,13 +1,13 @@
 import { parseArgs } from 'node:util';
 import { PROFILES, type Profile } from '../../subjects/tikv/profiles.js';
 
-/** One store of the first generation, as every store's start line names it. */
+/** One of the cluster's initial stores, as listed on every store's command line. */
 export interface SeedStore {
   readonly name: string;
   readonly address: string;
 }
 
-/** What the start line says. */
+/** A store's parsed command-line arguments. */
 export interface StoreArgs {
   readonly name: string;
   readonly dataDir: string;
@@ -17,20 +17,23 @@ export interface StoreArgs {
   readonly statusAddress: string;
   /** Client URLs of all PD members. */
   readonly pd: readonly string[];
-  /** With `--max-peer-down-ms`, which nobody can change later (TiKV: `raftstore.max-peer-down-duration`), in place of its own. */
+  /**
+   * The timing profile, with its peer-down timeout overridden by `--max-peer-down-ms`. That timeout cannot be changed
+   * later (TiKV: `raftstore.max-peer-down-duration`).
+   */
   readonly profile: Profile;
   readonly seeds: readonly SeedStore[];
   readonly regions: number;
-  /** MiB that PD is told of each region at least. */
+  /** Minimum region size reported to PD, in MiB. */
   readonly regionMib: number;
-  /** Its data lies on a volume of its own, whose free space counts. */
+  /** True if the store's data is on a dedicated volume, whose free space is then taken into account. */
   readonly ownVolume: boolean;
 }
 
 /**
- * Reads the start line of a store.
+ * Parses a store's command line.
  *
- * @throws Error that names the option, for a missing or malformed one
+ * @throws Error naming the option that is missing or malformed.
  */
 export function parseStoreArgs(argv: readonly string[]): StoreArgs {
   const { values } = parseArgs({ args: [...argv], options: OPTIONS, strict: true });

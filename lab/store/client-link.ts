@@ -1,12 +1,15 @@
 import { connectLink, type Link } from '../peer-link.js';
 import type { ClientReply, ClientRequest, RegionError } from './client-protocol.js';
 
-/** Without an id, which the link gives. */
+/** A client request without its ID, which the link assigns. */
 export type Ask =
   | Omit<Extract<ClientRequest, { kind: 'get' }>, 'id'>
   | Omit<Extract<ClientRequest, { kind: 'put' }>, 'id'>;
 
-/** How one attempt at one store ended. `refused`: nothing listens there. `timeout`, `closed`: a write may have happened. */
+/**
+ * Result of one attempt against one store. `refused` means that nothing is listening. After `timeout` or `closed`, a
+ * write may have been applied.
+ */
 export type Attempt =
   | { readonly kind: 'ok'; readonly value: string | null }
   | RegionError
@@ -14,10 +17,10 @@ export type Attempt =
   | { readonly kind: 'closed' }
   | { readonly kind: 'timeout' };
 
-/** Connections of a client, one to each store address, opened when needed. */
+/** A client's connections, one per store address, opened on demand. */
 export interface ClientLinks {
   ask(address: string, request: Ask, timeoutMs: number): Promise<Attempt>;
-  /** For good: no connection is opened after it. */
+  /** Closes all connections permanently. No new ones are opened afterwards. */
   close(): void;
   isClosed(): boolean;
 }
@@ -29,7 +32,7 @@ interface OpenLink {
   readonly waiting: Map<number, Settle>;
 }
 
-/** No connection is made before the first request. */
+/** Creates the connection pool. Nothing connects until the first request. */
 export function createClientLinks(): ClientLinks {
   const links = new Map<string, OpenLink>();
   let lastId = 0;

@@ -1,4 +1,4 @@
-/** What clients and stores say to a store's port, in frames of JSON. Ids are chosen by the asking side. */
+/** A request from a client or store to a store's port, sent as a JSON frame. The sender chooses the ID. */
 export type ClientRequest =
   | { readonly kind: 'get'; readonly id: number; readonly regionId: number; readonly key: string }
   | {
@@ -9,15 +9,15 @@ export type ClientRequest =
       readonly value: string;
     };
 
-/** Where the leader seems to be. A follower may still name a store that is gone. */
+/** The probable location of the leader. A follower may still name a store that is gone. */
 export interface LeaderHint {
   readonly storeId: number;
   readonly address: string;
 }
 
 /**
- * Why a request was not served, under TiKV's names. After `StaleCommand` (leadership was lost on the way) a write may or
- * may not have happened; after the others it has not.
+ * Reason why a request was not served, using TiKV's names. After `StaleCommand` (leadership was lost mid-request), a
+ * write may or may not have been applied. After any other error, it was not applied.
  */
 export type RegionError =
   | { readonly kind: 'NotLeader'; readonly hint: LeaderHint | null }

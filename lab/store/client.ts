@@ -5,54 +5,55 @@ import { type CachedRegion, createRegionCache, type RegionCache } from './region
 
 export interface StoreClientOptions {
   readonly pd: PdEndpoints;
-  /** Deadline of one attempt at one store. */
+  /** Timeout of one attempt against one store. */
   readonly attemptMs: number;
-  /** Time after which a request is given up, counted from its start. */
+  /** Overall timeout of a request, including retries. */
   readonly giveUpMs: number;
 }
 
-/** Why an attempt failed; `no-region` when PD named no store to ask. */
+/** Reason why an attempt failed. `no-region` means that PD listed no store to send it to. */
 export type FailureKind = Exclude<Attempt['kind'], 'ok'> | 'no-region';
 
-/** How many of each kind; a kind that never came is absent. */
+/** Failure counts by kind. Kinds that never occurred are omitted. */
 export type FailureCounts = Readonly<Partial<Record<FailureKind, number>>>;
 
 /** One failed attempt. */
 export interface Failure {
   readonly kind: FailureKind;
-  /** Null when no store was asked. */
+  /** `null` if no store was contacted. */
   readonly address: string | null;
 }
 
 /**
- * Outcome of a request with the attempts that failed on the way. `gave-up` is never a promise that a write did not
- * happen: a later attempt repeats what an earlier one may have done.
+ * Result of a request, including its failed attempts. `gave-up` does not guarantee that a write was not applied, and a
+ * retry may repeat a write that an earlier attempt already made.
  */
 export type RequestResult<T> =
-  /** `address`: of the store that served it. */
+  /** `address` is the store that served the request. */
   | { readonly ok: true; readonly value: T; readonly address: string | null; readonly failures: readonly Failure[] }
   | { readonly ok: false; readonly reason: 'gave-up'; readonly failures: readonly Failure[] };
 
-/** Reads and writes keys of the lab's stores, as an application of TiKV would. */
+/** Reads and writes keys in the lab's stores, as a TiKV application would. */
 export interface StoreClient {
   get(key: string): Promise<RequestResult<string | null>>;
   put(key: string, value: string): Promise<RequestResult<null>>;
-  /** Failed attempts of all requests so far, counted as they happen. */
+  /** Returns the failed attempts of all requests so far, including requests still in flight. */
   failedAttempts(): FailureCounts;
-  /** Gives up what is under way, and every request after it. */
+  /** Aborts in-flight requests and fails all later ones. */
   close(): void;
 }
 
-/** Waits between two attempts of one request, doubled each time up to the maximum. */
+/** Initial delay between retries of a request. It doubles each time, up to the maximum. */
 const FIRST_WAIT_MS = 20;
 const MAX_WAIT_MS = 320;
-/** PD's lists are read at most this often, however many requests fail. */
+/** Minimum interval between refreshes from PD, regardless of how many requests fail. */
 const MIN_REFRESH_MS = 500;
-/** Failures of one request that its result tells of; later ones are only counted. */
+/** Maximum number of failures listed in a request's result. Later failures are only counted. */
 export const MAX_RECORDED_FAILURES = 64;
 
 /**
- * Finds leaders through PD's HTTP API, remembers them, follows NotLeader hints and tries again until it gives up.
+ * Creates a client that finds leaders through PD's HTTP API, caches them, follows NotLeader hints, and retries until
+ * the request times out.
  *
  * @example
  * const client = createStoreClient({ pd: ['http://127.0.0.1:2379'], attemptMs: 2_000, giveUpMs: 15_000 });
@@ -139,7 +140,7 @@ async function learn({ attempt, region, address, cache }: Lesson): Promise<void>
   }
 }
 
-/** Nobody knows the leader: ask anyone who holds a peer. */
+/** Picks a random store that has a peer of the region, for use when the leader is unknown. */
 function anyOf({ addresses }: CachedRegion): string | undefined {
   return addresses[Math.floor(Math.random() * addresses.length)];
 }

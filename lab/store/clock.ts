@@ -1,10 +1,10 @@
-/** Time as a store needs it. */
+/** The clocks that a store uses. */
 export interface Clock {
-  /** Never goes back; for intervals and leases, in ms. */
+  /** Returns monotonic time in milliseconds, for intervals and leases. */
   monotonicMs(): number;
-  /** Wall clock, for what PD and logs show. */
+  /** Returns the wall-clock time, for PD and logs. */
   now(): Date;
 }
 
-/** The clocks of the machine. */
+/** The machine's real clocks. */
 export const systemClock: Clock = { monotonicMs: () => performance.now(), now: () => new Date() };

@@ -1,8 +1,8 @@
 import type { StoreArgs } from './args.js';
 
 /**
- * `GET /config`: only what is true of this store, under TiKV's keys. PD reads `coprocessor.region-*` and
- * `storage.engine` once a minute to learn how large regions get.
+ * Builds the response to `GET /config`, using TiKV's keys and only the settings that apply to this store. PD reads
+ * `coprocessor.region-*` and `storage.engine` once a minute to learn the region size limits.
  */
 export function configAnswer(args: StoreArgs): object {
   const { cluster } = args.profile;
@@ -36,7 +36,7 @@ export function configAnswer(args: StoreArgs): object {
   };
 }
 
-/** TiKV writes `10s` and `200ms`. */
+/** Formats a duration as TiKV does, such as `10s` or `200ms`. */
 function duration(ms: number): string {
   if (ms % 60_000 === 0) return `${ms / 60_000}m`;
   return ms % 1_000 === 0 ? `${ms / 1_000}s` : `${ms}ms`;

@@ -1,27 +1,32 @@
 import type { PeerPlace } from './layout.js';
 import type { PeerMessage } from './store-frames.js';
 
-/** When this peer heard the others of its region, and where they are. Times are monotonic, in ms. */
+/**
+ * Tracks when this peer last heard from the other peers of its region, and which stores they are on. Times are
+ * monotonic milliseconds.
+ */
 export interface Contacts {
-  /** A message came in. */
+  /** Records an incoming message. */
   heard(message: PeerMessage, fromStore: number): void;
-  /** A peer is on that store, although it said nothing to this one. */
+  /** Records the store of a peer that has not sent this peer a message. */
   met(peerId: string, storeId: number): void;
-  /** Gives those who are known to be there, and were not heard yet, the benefit of the doubt. */
+  /** Marks the given peers as just heard from, unless they already have a recorded time. */
   greet(peers: readonly PeerPlace[]): void;
-  /** The same for everybody: a new leader cannot know how long the others were silent. */
+  /** Marks all the given peers as just heard from. A new leader cannot know how long they have been unresponsive. */
   greetAll(peers: readonly PeerPlace[]): void;
-  /** Ms since the peer said anything. */
+  /** Returns the milliseconds since the peer's last message. */
   silentMs(peerId: number): number;
-  /** Ms since a leader spoke here. */
+  /** Returns the milliseconds since the last message from a leader. */
   leaderlessMs(): number;
-  /** This peer leads. */
+  /** Records that this peer is the leader. */
   leads(): void;
-  /** Stores of those who were heard or met, by peer id; they may stand in no configuration that is known here. */
+  /**
+   * Store IDs of the known peers, keyed by peer ID. These peers may not appear in any configuration known to this peer.
+   */
   readonly places: ReadonlyMap<string, number>;
 }
 
-/** Starts with nobody heard. */
+/** Creates an empty contact tracker. */
 export function createContacts(monotonicMs: () => number): Contacts {
   const heardAt = new Map<string, number>();
   const places = new Map<string, number>();
@@ -47,7 +52,10 @@ export function createContacts(monotonicMs: () => number): Contacts {
   };
 }
 
-/** Only a leader says this, and only to members of a configuration that it has applied. */
+/**
+ * Checks whether this is a message type that only a leader sends. A leader sends these only to members of a
+ * configuration that it has applied.
+ */
 export function isOfLeader({ type }: PeerMessage): boolean {
   return type === 'append' || type === 'heartbeat' || type === 'snapshot';
 }

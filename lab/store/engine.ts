@@ -17,38 +17,38 @@ import { createTransport } from './transport.js';
 
 export interface EngineOptions {
   readonly storeId: number;
-  /** What the disk holds, by region id as text. */
+  /** Persisted Raft groups, keyed by region ID as a string. */
   readonly groups: ReadonlyMap<string, StoredGroup>;
   readonly storage: Pick<RaftStorage, 'save'>;
   readonly addresses: Addresses;
   readonly times: ClusterTimes;
-  /** Bytes that PD is told of a region at least. */
+  /** Minimum region size reported to PD, in bytes. */
   readonly leastRegionBytes: number;
   readonly clock: Clock;
   readonly random: () => number;
   readonly log: Log;
   readonly metrics: StoreMetrics;
-  /** A led region may have news for PD. */
+  /** Called when a region led by this store may have changes to report to PD. */
   readonly onChange: () => void;
-  /** A led region has news that PD waits for. */
+  /** Called when a region led by this store has a change that PD is waiting for. */
   readonly onMembers: () => void;
-  /** A peer hears no leader for long. */
+  /** Called when a peer has not heard from a leader for a long time. */
   readonly onStranded: (region: RegionPeer) => void;
   readonly onFatal: (error: Error) => void;
 }
 
-/** The regions of a store at work: Raft, the links to the other stores and the network inspection. */
+/** The running regions of a store, including Raft, the connections to other stores and network probing. */
 export interface Engine {
   readonly raft: MultiRaft;
   readonly inspector: Inspector;
-  /** Of the regions that are led from here and can speak for themselves. */
+  /** Returns reports for the regions that this store leads and is ready to serve. */
   reports(): RegionReport[];
-  /** Peers elsewhere that wait for a snapshot from here. */
+  /** Returns the number of remote peers waiting for a snapshot from this store. */
   sendingSnapshots(): number;
   close(): void;
 }
 
-/** Starts every region from what the disk holds. */
+/** Starts every region from its persisted state. */
 export function startEngine(options: EngineOptions): Engine {
   const { addresses, clock, log, metrics, storeId, times } = options;
   const { places, gone } = peersOnDisk(options.groups);

@@ -2,21 +2,24 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Log } from './log.js';
 
 export interface EvictionOptions {
-  /** Regions led from here now. */
+  /** Returns the number of regions that this store currently leads. */
   readonly leaders: () => number;
-  /** Tells PD that this store is about to stop; false when PD did not take it. */
+  /** Notifies PD that this store is about to stop. Returns `false` if PD did not accept the notification. */
   readonly tellPd: () => Promise<boolean>;
-  /** Longest wait (TiKV: `graceful-shutdown-timeout`). */
+  /** Maximum time to wait (TiKV: `graceful-shutdown-timeout`). */
   readonly timeoutMs: number;
   readonly monotonicMs: () => number;
   readonly log: Log;
 }
 
 const LOOK_MS = 200;
-/** Without a PD nobody takes the leaders, and waiting helps nobody; but PD may be electing just now. */
+/**
+ * Time to keep waiting while PD is not responding. Without PD no leaders will move, but PD may just be electing a
+ * leader.
+ */
 const PD_SILENT_MS = 600;
 
-/** Waits until PD has moved all leaders away, for as long as that may take and PD listens. */
+/** Waits until PD has moved all leaders off this store. Stops early on timeout or if PD is not responding. */
 export async function waitForEviction({
   leaders,
   tellPd,

@@ -6,25 +6,32 @@ export interface FarewellOptions {
   readonly times: ClusterTimes;
   readonly send: (storeId: number, letter: Letter) => void;
   readonly monotonicMs: () => number;
-  /** Nobody leads this peer for a long time, and nobody dismissed it: PD may know whether it still belongs. */
+  /**
+   * Called when a peer has had no leader for a long time and has not been dismissed. PD may know whether it is still a
+   * member.
+   */
   readonly onStranded: (region: RegionPeer) => void;
 }
 
 /**
- * How a peer learns that it was removed. It may not go by itself: until every voter has applied its removal, one of them
- * may need its vote. So it asks, the leader dismisses it when the time has come, and who finds no leader asks PD.
+ * The protocol by which a peer learns that it was removed. A peer must not destroy itself, because its vote may be
+ * needed until every voter has applied the removal. Instead it asks the other peers, and the leader dismisses it once
+ * that is safe. A peer that finds no leader asks PD.
  */
 export interface Farewell {
-  /** Called at each tick. Asks where there is reason to. */
+  /** Asks whether the peer is still a member, if there is reason to doubt it. Called on every tick. */
   look(region: RegionPeer): void;
-  /** Asks at once: a newer peer of the region is to come to this store. */
+  /** Asks immediately. Used when a newer peer of the region is about to be placed on this store. */
   ask(region: RegionPeer): void;
 }
 
-/** Election timeouts without a leader after which PD is asked. TiKV takes two hours, far too long for a lab. */
+/**
+ * Number of election timeouts without a leader before a peer asks PD. TiKV waits two hours, which is far too long for a
+ * lab.
+ */
 const STRANDED_AFTER = 4;
 
-/** Has asked nothing yet. */
+/** Creates the removal checker, with no queries sent yet. */
 export function createFarewell({ times, send, monotonicMs, onStranded }: FarewellOptions): Farewell {
   const electionMs = times.raftElectionTicks * times.raftTickMs;
   const heartbeatMs = times.raftHeartbeatTicks * times.raftTickMs;
@@ -57,9 +64,11 @@ export function createFarewell({ times, send, monotonicMs, onStranded }: Farewel
 }
 
 /**
- * The leader's answer to a peer that asks; null where there is none: it belongs, or may be needed, or this is no leader
- * that knows. A peer exists only by an applied change, so a leader that knows of everything committed and does not list
- * it has removed it.
+ * Builds the leader's dismissal of a peer that asked whether it is still a member. Returns `null` if the peer is a
+ * member, may still be needed, or this peer is not an up-to-date leader.
+ *
+ * A peer is created only by an applied change. If a leader has applied everything committed and does not list the peer,
+ * the peer must have been removed.
  */
 export function farewellTo(region: RegionPeer | undefined, message: PeerMessage): Letter | null {
   if (region === undefined || !isSure(region)) return null;

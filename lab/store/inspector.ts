@@ -13,33 +13,40 @@ export interface InspectorOptions {
   readonly metrics: StoreMetrics;
 }
 
-/** Looks again and again at how fast the other stores answer and whether this process itself keeps time. */
+/** Periodically measures the latency of the other stores and whether this process's own timers fire on time. */
 export interface Inspector {
-  /** This store's own score, 1 to 100. */
+  /** Returns this store's own slow score, from 1 to 100. */
   slowScore(): number;
-  /** Scores of other stores as seen from here; those at 1 are left out, as PD does not show them. */
+  /**
+   * Returns the slow scores of other stores as measured from this one. Scores of 1 are omitted, because PD does not
+   * show them.
+   */
   networkSlowScores(): Record<string, number>;
   onPong(storeId: number, seq: number): void;
-  /** The connection broke: what was under way says nothing about speed. */
+  /** Discards in-flight probes after a connection breaks, since they say nothing about latency. */
   onDown(storeId: number): void;
-  /** Judges the last round of probes and sends the next; due every `everyMs`. */
+  /** Evaluates the previous round of probes and sends the next. Call this every `everyMs`. */
   round(): void;
 }
 
 /**
- * The store's own score is judged over ten seconds and falls from 100 to 1 in five minutes, as recorded, in every profile:
- * what starves a store on a busy machine is not faster with it, and a score of 100 costs the store its leaders.
+ * The store's own score is evaluated every ten seconds and falls from 100 to 1 in five minutes, matching the
+ * recordings. These times apply in every profile, because CPU starvation on a busy machine does not scale with the
+ * profile, and a score of 100 gets the store's leaders evicted.
  */
 const STORE_ROUND_MS = 10_000;
 const STORE_RECOVERY_MS = 300_000;
-/** A sleep counts as no more than this: it is one late moment, however long it was. */
+/** Maximum time that one stall contributes. A stall counts as a single late sample, regardless of its length. */
 const LONGEST_MOMENT_MS = 1_000;
-/** A probe of the store itself is slow when the process woke up this late. */
+/** Timer delay above which a probe of the store itself counts as slow. */
 const LATE_MS = 500;
-/** Faster answers are not recorded by TiKV, so the count of samples is the signal. */
+/** TiKV does not record faster responses, so the number of samples is the signal. */
 const RECORDED_FROM_MS = 100;
 const MAX_UNDER_WAY = 60;
-/** Who woke up later than this part of the time that makes a round slow cannot tell whether the others answered in time. */
+/**
+ * Fraction of the slow-round threshold. If the process wakes up later than this, it cannot know whether the other
+ * stores responded in time.
+ */
 const SLEPT = 0.5;
 
 interface Probe {
@@ -47,7 +54,10 @@ interface Probe {
   readonly sentAt: number;
 }
 
-/** Has no clock of its own: its probes leave with Raft's heartbeats, which spares every store a wake-up for each. */
+/**
+ * Creates an inspector with no timer of its own. Probes are sent with the Raft heartbeats, which saves every store an
+ * extra wake-up per probe.
+ */
 export function createInspector(options: InspectorOptions): Inspector {
   const { metrics, monotonicMs, times } = options;
   const own = createSlowScore({ recoveryMs: STORE_RECOVERY_MS });
@@ -85,7 +95,7 @@ export function createInspector(options: InspectorOptions): Inspector {
   }
 
   function probe(storeId: number, now: number): void {
-    // Nothing listens there: that is a fact about the process, not about the network.
+    // A refused connection indicates a problem with the process, not with the network.
     const refused = options.linkState(storeId) === 'refused';
     const unanswered = refused ? [] : (underWay.get(storeId) ?? []);
     score(storeId).endRound({ slow: unanswered.length >= times.slowFrom ? 1 : 0, total: 1, elapsedMs: times.everyMs });
@@ -100,7 +110,7 @@ export function createInspector(options: InspectorOptions): Inspector {
     return known;
   }
 
-  // Whoever scrapes before the first round finds the scores of a store that has seen nothing bad.
+  // Publish healthy scores for any scrape that happens before the first round.
   show();
   return {
     slowScore: () => own.value,

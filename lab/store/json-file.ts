@@ -1,7 +1,7 @@
 import { closeSync, fsyncSync, mkdirSync, openSync, readFileSync, renameSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
 
-/** Reads a JSON file; null when there is none. */
+/** Reads a JSON file. Returns `null` if it does not exist. */
 export function readJson<T>(file: string): T | null {
   try {
     return JSON.parse(readFileSync(file, 'utf8')) as T;
@@ -11,7 +11,10 @@ export function readJson<T>(file: string): T | null {
   }
 }
 
-/** Writes, syncs and renames, so that a kill at any moment leaves the old file or the new one, never half of one. */
+/**
+ * Writes a JSON file atomically (write, sync, rename), so that a kill at any point leaves either the old file or the
+ * new one.
+ */
 export function writeJson(file: string, value: unknown): void {
   mkdirSync(dirname(file), { recursive: true });
   const draft = `${file}.new`;

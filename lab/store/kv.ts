@@ -1,30 +1,30 @@
-/** A write as it stands in the Raft log. */
+/** A write as stored in the Raft log. */
 export interface PutCommand {
   readonly key: string;
   readonly value: string;
 }
 
-/** Keys with their values. */
+/** Key-value pairs. */
 export type Rows = readonly (readonly [key: string, value: string])[];
 
-/** The data of one region: a map, changed only by applied log entries. */
+/** The key-value data of one region. Only applied log entries change it. */
 export interface RegionState {
   readonly keys: number;
-  /** Length of all keys and values: an estimate, as `approximate_size` of a region heartbeat is one. */
+  /** Total length of all keys and values. It is an estimate, like `approximate_size` in a region heartbeat. */
   readonly approximateBytes: number;
   get(key: string): string | null;
   apply(data: string): void;
   rows(): Rows;
-  /** Replaces everything. */
+  /** Replaces all data. */
   restore(rows: Rows): void;
 }
 
-/** Text of the log entry for a write. */
+/** Encodes a write as the text of a log entry. */
 export function encodePut({ key, value }: PutCommand): string {
   return JSON.stringify([key, value]);
 }
 
-/** An empty region. */
+/** Creates the state of an empty region. */
 export function createRegionState(): RegionState {
   let map = new Map<string, string>();
   let bytes = 0;

@@ -1,10 +1,13 @@
-/** Where a replica is. Ids are PD's: unique in the cluster, rising, and far below 2^53 in a lab. */
+/**
+ * The location of a replica. IDs come from PD, so they are unique in the cluster, increasing, and far below 2^53 in a
+ * lab.
+ */
 export interface PeerPlace {
   readonly id: number;
   readonly storeId: number;
 }
 
-/** As in `metapb.PeerRole`: the middle two exist only while a region's configuration is joint. */
+/** Peer roles as in `metapb.PeerRole`. `IncomingVoter` and `DemotingVoter` exist only in a joint configuration. */
 export type PeerRole = 'Voter' | 'IncomingVoter' | 'DemotingVoter' | 'Learner';
 
 /** A replica of a region. */
@@ -12,45 +15,48 @@ export interface PeerMeta extends PeerPlace {
   readonly role: PeerRole;
 }
 
-/** What PD and every replica must agree on about one region (`metapb.Region`). Changes only by applied log entries. */
+/** Region metadata that PD and every replica must agree on (`metapb.Region`). Only applied log entries change it. */
 export interface RegionMeta {
   readonly id: number;
-  /** Inclusive; empty is minus infinity. Keys are text here, bytes on the wire. */
+  /** Inclusive, where empty means minus infinity. Keys are strings here and bytes on the wire. */
   readonly startKey: string;
-  /** Exclusive; empty is plus infinity. */
+  /** Exclusive, where empty means plus infinity. */
   readonly endKey: string;
   readonly confVer: number;
   readonly version: number;
   readonly peers: readonly PeerMeta[];
 }
 
-/** A region of the seed layout, with the peer that leads first. */
+/** A region of the seed layout, with its initial leader. */
 export interface SeedRegion {
   readonly meta: RegionMeta;
   readonly firstLeader: PeerMeta;
 }
 
 export interface SeedOptions {
-  /** Store ids in the order of the start line; the order decides who holds what. At least {@link REPLICAS}. */
+  /** Store IDs in command-line order, which determines placement. At least {@link REPLICAS} are required. */
   readonly storeIds: readonly number[];
-  /** At most 100: the keys carry a two-digit prefix. */
+  /** Number of regions. The maximum is 100, because keys have a two-digit prefix. */
   readonly regions: number;
 }
 
 /** Voters per region (PD: `max-replicas` 3). */
 export const REPLICAS = 3;
 
-/** Ids below belong to what PD hands out while the cluster is set up: stores and the bootstrap region. */
+/**
+ * First ID of the seed layout. PD allocates the lower IDs during cluster setup, for the stores and the bootstrap
+ * region.
+ */
 const FIRST_ID = 10;
 
 /**
- * Who holds which region when the cluster is new: leaders go round the stores, and the store left out of a region goes
- * round too, so that leaders and peers are level and a lost store's leaders have somewhere to go on every other store.
+ * Computes the region placement of a new cluster. Both the leader and the store left out of each region rotate across
+ * the stores. This balances leaders and peers, and lets a lost store's leaders move to every other store.
  *
- * The version lies above the bootstrap region's 1, so that PD lets these regions push it out (PD refuses an overlap only
- * with a region of higher version).
+ * The region version is above the bootstrap region's 1, so that these regions replace it. PD rejects an overlap only
+ * with a region of higher version.
  *
- * @throws RangeError when there are fewer stores than replicas or more regions than prefixes
+ * @throws RangeError if there are fewer stores than replicas, or more regions than prefixes.
  */
 export function seedLayout({ storeIds, regions }: SeedOptions): SeedRegion[] {
   if (storeIds.length < REPLICAS) throw new RangeError(`${storeIds.length} stores cannot hold ${REPLICAS} replicas`);
@@ -58,17 +64,17 @@ export function seedLayout({ storeIds, regions }: SeedOptions): SeedRegion[] {
   return Array.from({ length: regions }, (_, index) => seedRegion({ index, regions, storeIds }));
 }
 
-/** The highest id that a layout of so many regions uses; PD must not hand it out again. */
+/** Returns the highest ID used by a layout with this many regions. PD must not allocate these IDs again. */
 export function lastSeedId(regions: number): number {
   return FIRST_ID + regions * (REPLICAS + 1) - 1;
 }
 
-/** A key inside the region with this index of the seed layout: `t07-probe` for 7 and `-probe`. */
+/** Returns a key in the seed region with the given index, such as `t07-probe` for 7 and `-probe`. */
 export function regionKey(index: number, suffix = ''): string {
   return `t${String(index).padStart(2, '0')}${suffix}`;
 }
 
-/** Does the region hold this key? */
+/** Checks whether the region contains the key. */
 export function holdsKey(region: Pick<RegionMeta, 'startKey' | 'endKey'>, key: string): boolean {
   return key >= region.startKey && (region.endKey === '' || key < region.endKey);
 }
@@ -99,7 +105,7 @@ function seedRegion({
   };
 }
 
-/** The first is the intended leader. */
+/** Returns the stores of a region's peers, starting with the intended leader. */
 function holdersOf(index: number, storeIds: readonly number[]): number[] {
   const count = storeIds.length;
   const leader = index % count;

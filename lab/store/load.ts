@@ -3,41 +3,45 @@ import { regionKey } from './layout.js';
 
 export interface LoadOptions {
   readonly client: StoreClient;
-  /** Requests started per second whatever becomes of the earlier ones (open loop); half of them write. */
+  /**
+   * Requests started per second, regardless of whether earlier ones have finished (open loop). Half of them are writes.
+   */
   readonly opsPerSecond: number;
-  /** Number of regions of the seed layout; requests go round them. */
+  /** Number of regions in the seed layout. Requests are spread across them round-robin. */
   readonly regions: number;
 }
 
-/** What became of the requests since the start. */
+/** Request outcomes since the load started. */
 export interface LoadCounters {
   readonly started: number;
   readonly ok: number;
-  /** Requests given up, by the kind of their last failed attempt. */
+  /** Failed requests, by the kind of their last failed attempt. */
   readonly failed: FailureCounts;
-  /** Attempts that failed, also of requests that succeeded later or are still under way: the client's own count. */
+  /**
+   * Failed attempts as counted by the client, including those of requests that later succeeded or are still in flight.
+   */
   readonly failedAttempts: FailureCounts;
   readonly inFlight: number;
-  /** Over the successful requests of the last {@link LATENCIES}; null before the first. */
+  /** Median latency of the last {@link LATENCIES} successful requests, or `null` before the first one. */
   readonly p50Ms: number | null;
   readonly p99Ms: number | null;
 }
 
 export interface Load {
   counters(): LoadCounters;
-  /** Starts nothing more and waits for what is under way. */
+  /** Stops starting requests and waits for those in flight. */
   stop(): Promise<LoadCounters>;
 }
 
-/** Latencies kept for the percentiles. */
+/** Number of latency samples retained for the percentiles. */
 export const LATENCIES = 10_000;
-/** Different keys in a region, so that a long load does not grow the data. */
+/** Number of distinct keys per region, so that a long-running load does not grow the data. */
 const KEYS_PER_REGION = 16;
-/** Requests under way at most: beyond that the load itself would be the fault. */
+/** Maximum number of in-flight requests. Beyond this, the load itself would become the fault. */
 const MAX_IN_FLIGHT = 2_000;
 const VALUE = 'x'.repeat(128);
 
-/** Starts at once. */
+/** Starts generating load immediately. */
 export function startLoad({ client, opsPerSecond, regions }: LoadOptions): Load {
   const failed: Partial<Record<FailureKind, number>> = {};
   const latencies: number[] = [];
@@ -88,7 +92,7 @@ export function startLoad({ client, opsPerSecond, regions }: LoadOptions): Load 
   };
 }
 
-/** A round of writes over all regions, then a round that reads the same keys. */
+/** Sends one request. A round of writes to all regions alternates with a round that reads the same keys. */
 function ask(client: StoreClient, number: number, regions: number): Promise<RequestResult<unknown>> {
   const round = Math.floor(number / regions);
   const key = regionKey(number % regions, `-load-${Math.floor(round / 2) % KEYS_PER_REGION}`);

@@ -1,7 +1,7 @@
-/** Values printed as `[key=value]` behind the message. */
+/** Values printed as `[key=value]` after the message. */
 export type LogFields = Readonly<Record<string, string | number | boolean | null>>;
 
-/** Log in the look of TiKV's, because people and agents read it as they would read TiKV's. */
+/** A logger that uses TiKV's format, because people and agents read these logs as they would TiKV's. */
 export interface Log {
   /** `source` is the file that TiKV would name for such an event, e.g. `raft.rs`. */
   info(source: string, message: string, fields?: LogFields): void;
@@ -14,7 +14,10 @@ export interface LogOptions {
   readonly now: () => Date;
 }
 
-/** `[2026/11/30 14:00:00.123 +00:00] [INFO] [raft.rs] ["became leader at term 7"] [region_id=10]`. */
+/**
+ * Creates a logger that writes lines such as `[2026/11/30 14:00:00.123 +00:00] [INFO] [raft.rs] ["became leader at term
+ * 7"] [region_id=10]`.
+ */
 export function createLog({ write, now }: LogOptions): Log {
   const line =
     (level: string) =>
@@ -32,7 +35,7 @@ function stamp(at: Date): string {
   return `${day.replaceAll('-', '/')} ${time.replace('Z', '')} +00:00`;
 }
 
-/** TiKV quotes what holds a blank, a quote, a bracket or an equals sign. */
+/** Quotes text that contains whitespace, a quote, a bracket or an equals sign, as TiKV does. */
 function quoteIfNeeded(text: string): string {
   return /[\s"[\]=]/.test(text) || text === '' ? JSON.stringify(text) : text;
 }

@@ -3,7 +3,10 @@ import { systemClock } from './clock.js';
 import { createLog } from './log.js';
 import { startStore } from './store.js';
 
-/** Entry point of a store process; the start line is that of `args.ts`. Ends gracefully on SIGTERM, at once when stdin closes. */
+/**
+ * Entry point of a store process. See `args.ts` for the command line. It shuts down gracefully on SIGTERM, and
+ * immediately when stdin closes.
+ */
 const log = createLog({ now: systemClock.now, write: (line) => void process.stdout.write(line) });
 
 function onFatal(error: Error): void {
@@ -30,7 +33,7 @@ async function run(): Promise<void> {
   };
   process.on('SIGTERM', () => void stopGracefully('receive signal 15, stopping server...'));
   process.on('SIGINT', () => void stopGracefully('receive signal 2, stopping server...'));
-  // The daemon that started this process holds the other end: a lab must not outlive it, and has no time to wait.
+  // The parent daemon holds the other end of stdin. A lab must not outlive it, so skip the graceful drain.
   process.stdin.on('close', () => void stop()).resume();
   process.stdout.on('error', () => undefined);
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 
-/** What TiKV calls this much, under TiKV's names, types and labels. Families that a stand-in cannot know are absent. */
+/** Store metrics, with TiKV's names, types and labels. Metrics that the simulator cannot measure are omitted. */
 export interface StoreMetrics {
   readonly registry: Registry;
   readonly pdReconnects: Counter<'type'>;
@@ -24,7 +24,7 @@ export interface StoreMetrics {
   readonly reportFailures: Counter<'type' | 'store_id'>;
 }
 
-/** One registry per store process, so that nothing of Node's own metrics appears. */
+/** Creates the metrics in a dedicated registry per store process, so that Node's own metrics do not appear. */
 export function createStoreMetrics({ version }: { readonly version: string }): StoreMetrics {
   const registry = new Registry();
   const registers = [registry];
@@ -70,7 +70,7 @@ export function createStoreMetrics({ version }: { readonly version: string }): S
   };
 }
 
-/** TiKV's buckets: 0.5 ms doubled twenty times. */
+/** TiKV's histogram buckets: twenty doubling values, starting at 0.5 ms. */
 const SECONDS = Array.from({ length: 20 }, (_, power) => 0.0005 * 2 ** power);
 
 function registerProcess(registry: Registry): void {
@@ -105,7 +105,10 @@ function registerProcess(registry: Registry): void {
   });
 }
 
-/** First number of /proc/self/statm, in pages; 0 where there is no /proc. */
+/**
+ * Returns the virtual memory size, from the page count at the start of /proc/self/statm. Returns 0 if there is no
+ * /proc.
+ */
 function virtualBytes(): number {
   try {
     return Number(readFileSync('/proc/self/statm', 'utf8').split(' ')[0]) * 4096;

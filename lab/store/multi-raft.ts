@@ -13,57 +13,60 @@ import type { Letter, PeerMessage } from './store-frames.js';
 import type { LocalError, RegionResult } from './waiting.js';
 
 export interface MultiRaftOptions extends Omit<RoundsOptions, 'table' | 'onDone'> {
-  /** Peers that the disk knows. */
+  /** Peers restored from disk. */
   readonly peers: readonly RegionPeer[];
-  /** The last peer of each region that was destroyed here, by region id. */
+  /** ID of the last peer destroyed on this store, keyed by region ID. */
   readonly gone: ReadonlyMap<number, number>;
-  /** Makes a blank peer, because a leader says that it belongs to the region. */
+  /** Creates an empty peer when a leader says that it belongs to the region. */
   readonly createPeer: (place: Omit<StoredPeer, 'restored'>) => RegionPeer;
-  /** Is there a connection to the store? */
+  /** Checks whether there is a connection to the store. */
   readonly isReachable: (storeId: number) => boolean;
-  /** Monotonic, in ms. */
+  /** Returns monotonic time in milliseconds. */
   readonly monotonicMs: () => number;
   readonly times: ClusterTimes;
   readonly random: () => number;
-  /** A tick has passed. What is sent to other stores now shares a write with the heartbeats. */
+  /** Called after each tick. Messages sent to other stores at this point share a write with the heartbeats. */
   readonly onTick: () => void;
-  /** The leader, its log's end or its followers changed: PD may have to know. */
+  /** Called when the leader, the end of its log or its followers change, which may need reporting to PD. */
   readonly onChange: (region: RegionPeer) => void;
-  /** A peer hears no leader for long: PD may know whether it still belongs to the region. */
+  /** Called when a peer has not heard from a leader for a long time. PD may know whether it is still a member. */
   readonly onStranded: (region: RegionPeer) => void;
 }
 
-/** All regions of one store behind one clock, one disk and one transport. */
+/** All regions of one store, sharing one clock, one disk and one transport. */
 export interface MultiRaft {
-  /** Undefined also for a peer that waits for its data. */
+  /** Returns the region's peer, or `undefined` if there is none or it is still waiting for its data. */
   region(regionId: number): RegionPeer | undefined;
-  /** Peers that belong to their regions, as far as is known here, and have their data. */
+  /** Peers that have their data and, as far as this store knows, are members of their regions. */
   readonly regions: readonly RegionPeer[];
-  /** How many peers wait for their first snapshot. */
+  /** Number of peers waiting for their first snapshot. */
   readonly waiting: number;
   step(letter: Letter, fromStore: number): void;
   read(regionId: number, key: string): Promise<RegionResult<string | null>>;
   write(regionId: number, command: PutCommand): Promise<RegionResult<null>>;
   /**
-   * The first elections of a cluster: these peers lead first, by region id. The peer itself stands for election until
-   * its region has a leader; another that won instead, because the machine was slow, hands over. Later nobody cares.
+   * Runs a new cluster's first elections, given the intended leader's peer ID for each region ID. The intended peer
+   * campaigns until its region has a leader. If another peer wins because the machine was slow, it transfers
+   * leadership. The preference is not enforced after that.
    */
   settle(firstLeaders: ReadonlyMap<number, number>): void;
-  /** A step of one of PD's operators; dropped, with a line in the log, where it does not fit. */
+  /** Executes one step of a PD operator. A step that does not apply is logged and dropped. */
   obey(order: PdOrder): void;
-  /** Destroys the region's peer here if it is still this one: the region goes on without it. */
+  /** Destroys this store's peer of the region, if it still has the given ID. The region continues without it. */
   dismiss(regionId: number, peerId: number): void;
-  /** Messages to this store are lost. */
+  /** Reports that messages to the given store are being lost. */
   unreachable(storeId: number): void;
   stop(): void;
 }
 
-/** After a pause longer than any election no further tick changes anything. */
+/**
+ * Maximum number of missed ticks to replay. This is longer than any election, so further ticks would change nothing.
+ */
 const MAX_MISSED_TICKS = 100;
 
 /**
- * Starts ticking within one tick, at a moment of its own: stores that start together would else tick together, as real ones do
- * not, and split the votes of every tenth election.
+ * Starts ticking at a random offset within one tick. Otherwise, stores that start together would tick in lockstep,
+ * unlike real ones, and split the vote in 10% of elections.
  */
 export function createMultiRaft(options: MultiRaftOptions): MultiRaft {
   const { flush, isReachable, log, metrics, monotonicMs, send } = options;
@@ -76,7 +79,10 @@ export function createMultiRaft(options: MultiRaftOptions): MultiRaft {
   const firstTickMs = Math.ceil(options.random() * tickMs);
   let tickedAt = monotonicMs() + firstTickMs - tickMs;
 
-  /** Ticks that are due. Must come before anything that trusts a lease: the process may have been asleep. */
+  /**
+   * Runs the ticks that are due. Call this before anything that relies on a lease, because the process may have been
+   * paused.
+   */
   function catchUp(): void {
     const due = Math.floor((monotonicMs() - tickedAt) / tickMs);
     if (due <= 0) return;
@@ -95,7 +101,10 @@ export function createMultiRaft(options: MultiRaftOptions): MultiRaft {
     metrics.leaderMissing.set(table.members.filter(({ node }) => node.leader === null).length);
   }
 
-  /** A candidate repeats its requests by itself; calling again would only throw the answers away. */
+  /**
+   * Moves each region towards its intended first leader. A candidate retries its vote requests by itself, and
+   * campaigning again would discard the votes received.
+   */
   function settle(): void {
     for (const [region, peerId] of unsettled) {
       const { node } = region;
@@ -210,7 +219,7 @@ export function createMultiRaft(options: MultiRaftOptions): MultiRaft {
     unreachable(storeId) {
       for (const region of table.all) {
         const peer = String(region.meta.peers.find((candidate) => candidate.storeId === storeId)?.id);
-        // A probe that is lost waits for the next heartbeat's answer; reporting it too would send it again and again.
+        // A lost probe is retried after the next heartbeat response. Reporting it as well would resend it endlessly.
         if (region.node.progress().get(peer)?.state === 'replicate') region.node.reportUnreachable(peer);
       }
     },
@@ -221,7 +230,10 @@ export function createMultiRaft(options: MultiRaftOptions): MultiRaft {
   };
 }
 
-/** A transfer to a peer that does not answer would only stop the region's writes. */
+/**
+ * Checks whether a peer is ready for leadership. A transfer to an unresponsive peer would only block the region's
+ * writes.
+ */
 function isReady({ node }: RegionPeer, peerId: number): boolean {
   const peer = node.progress().get(String(peerId));
   return peer?.recentActive === true && peer.state === 'replicate';

@@ -5,7 +5,10 @@ import type { PdOrder } from './pd-orders.js';
 import { planChange } from './region-change.js';
 import type { RegionPeer } from './region-peer.js';
 
-/** What became of an order; `why` in TiKV's words where it has some. PD repeats what it still wants. */
+/**
+ * Result of executing a PD command. `why` uses TiKV's wording where it has any. PD resends commands that it still
+ * needs.
+ */
 export type Obeyed = { readonly ok: true } | { readonly ok: false; readonly why: string };
 
 type Order<K extends PdOrder['kind']> = Extract<PdOrder, { kind: K }>;
@@ -13,13 +16,13 @@ type Order<K extends PdOrder['kind']> = Extract<PdOrder, { kind: K }>;
 export interface ObeyOptions {
   readonly region: RegionPeer | undefined;
   readonly order: PdOrder;
-  /** Is there a connection to the store? */
+  /** Checks whether there is a connection to the store. */
   readonly isReachable: (storeId: number) => boolean;
 }
 
 /**
- * Carries out a step of PD, unless this store does not lead the region or the region is not what PD takes it for. Then
- * it is dropped: PD learns how things are from the next heartbeat.
+ * Executes a PD operator step. The step is dropped if this store is not the region's leader or PD's view of the region
+ * is stale. PD learns the current state from the next heartbeat.
  */
 export function obey({ region, order, isReachable }: ObeyOptions): Obeyed {
   if (!region?.isInitialized) return refuse('region not found');
@@ -31,7 +34,10 @@ export function obey({ region, order, isReachable }: ObeyOptions): Obeyed {
   return transferLeader(region, order, isReachable);
 }
 
-/** To the candidate with the most complete log, as TiKV does. One that does not answer would only stop the writes. */
+/**
+ * Transfers leadership to the candidate with the most complete log, as TiKV does. Skips unresponsive candidates, since
+ * a transfer to one would only block writes.
+ */
 function transferLeader(
   { node }: RegionPeer,
   { targets }: Order<'transfer leader'>,
@@ -58,8 +64,9 @@ function changePeers(region: RegionPeer, { changes }: Order<'change peer'>): Obe
 }
 
 /**
- * Would a majority hold what the log no longer does (TiKV: `maximal_committed_index` against the truncated index)? Peers
- * without their data cannot be that majority: nothing would be committed until the last of them has it.
+ * Checks whether a majority of the new configuration has the entries that were truncated from the log (TiKV compares
+ * `maximal_committed_index` with the truncated index). If the majority depended on peers without data, nothing could
+ * commit until they all caught up.
  */
 function isSafe({ node, peerId }: RegionPeer, steps: readonly ChangeStep[]): boolean {
   const after = changeMembership(node.membership, steps);

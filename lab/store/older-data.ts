@@ -7,15 +7,15 @@ import { encodeSnapshot } from './region-snapshot.js';
 export interface OlderDataOptions {
   readonly storage: Pick<RaftStorage, 'save'>;
   readonly groups: ReadonlyMap<string, StoredGroup>;
-  /** Regions as the store was founded with them; in the data of a lab before 0.2 nothing could change them. */
+  /** The regions that the store was created with. In data from labs before 0.2, regions could not change. */
   readonly regions: readonly RegionMeta[];
   readonly storeId: number;
 }
 
 /**
- * Rewrites the data of a lab in which regions could not change: their snapshots held the rows alone.
+ * Migrates data from a lab version in which regions could not change and snapshots contained only the rows.
  *
- * @returns the groups as they are now
+ * @returns The groups after migration.
  */
 export async function renewOlderData(options: OlderDataOptions): Promise<ReadonlyMap<string, StoredGroup>> {
   const { groups, storage } = options;

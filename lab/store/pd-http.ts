@@ -1,4 +1,4 @@
-/** Client URLs of the PD members; any of them answers for all. */
+/** Client URLs of the PD members. Any member can serve requests for the whole cluster. */
 export type PdEndpoints = readonly string[];
 
 /** A store as PD lists it. */
@@ -7,31 +7,37 @@ export interface ListedStore {
   readonly address: string;
 }
 
-/** A region as PD lists it. Keys are text again, as the layout chose them. */
+/** A region as PD lists it, with its keys decoded back to the strings that the layout uses. */
 export interface ListedRegion {
   readonly id: number;
   readonly startKey: string;
   readonly endKey: string;
   readonly storeIds: readonly number[];
-  /** Null while PD knows no leader. */
+  /** `null` while PD knows of no leader. */
   readonly leaderStore: number | null;
 }
 
-/** What a store and its clients have to do with PD's HTTP API; null when no member answered. */
+/** The parts of PD's HTTP API that stores and their clients use. Reads return `null` if no member responds. */
 export interface PdDirectory {
   stores(): Promise<ListedStore[] | null>;
   regions(): Promise<ListedRegion[] | null>;
   /**
-   * PD wants a split at the bounds of its keyspaces, again and again, and does nothing else with that region until it has it. The lab's
-   * regions cannot be split, so PD is asked to want none for a while.
+   * Temporarily pauses PD's split checker. PD repeatedly requests splits at keyspace boundaries, and schedules nothing
+   * else for a region until it splits. Lab regions cannot split.
    */
   pauseSplits(): Promise<void>;
 }
 
-/** A new leader of PD knows nothing of a pause, and has to be asked again as soon as it wants a split. */
+/**
+ * Duration of the pause. A new PD leader does not inherit it, so it must be requested again as soon as that leader asks
+ * for a split.
+ */
 const PAUSE_S = 86_400;
 
-/** Asks one member after the other, the one that answered last time first; null when none answered. */
+/**
+ * Creates a reader that tries each member in turn, starting with the last one that responded. The reader returns `null`
+ * if none responds.
+ */
 export function pdReader(pd: PdEndpoints, timeoutMs: number): (path: string) => Promise<unknown> {
   let order = [...pd];
   return async (path) => {
@@ -79,7 +85,10 @@ interface RawRegion {
   readonly leader?: { readonly store_id?: number };
 }
 
-/** Null for any answer but 200: followers without a leader answer 500 or 503 with a text. */
+/**
+ * Fetches JSON, returning `null` for any status other than 200. Followers without a leader respond with 500 or 503 and
+ * a text body.
+ */
 async function getJson(url: string, timeoutMs: number): Promise<unknown> {
   try {
     const response = await fetch(url, { signal: AbortSignal.timeout(timeoutMs) });

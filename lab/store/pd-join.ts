@@ -7,22 +7,23 @@ import type { Identity } from './store-files.js';
 export interface JoinOptions {
   readonly link: PdLink;
   readonly log: Log;
-  /** Wait between two tries while PD does not answer. */
+  /** Delay between retries while PD is not responding. */
   readonly retryMs: number;
-  /** As PD shall know this store; the id is added. */
+  /** The store metadata to register with PD, without the ID. */
   readonly store: Omit<StoreMessage, 'id'>;
-  /** Null at the first start. */
+  /** `null` on the first start. */
   readonly identity: Identity | null;
   readonly saveIdentity: (identity: Identity) => void;
 }
 
 /**
- * Joins the cluster: an id for life, the bootstrap if nobody did it yet, and the present address, version and start time.
+ * Joins the cluster, retrying until PD responds. Obtains a permanent store ID, bootstraps the cluster if necessary, and
+ * registers the current address, version and start time.
  *
- * Waits for as long as PD needs. PutStore is repeated at every start, also by the store that bootstrapped: until the
- * first one PD believes in a cluster of version 0.0.0.
+ * PutStore is sent on every start, even by the store that bootstrapped, because PD reports cluster version 0.0.0 until
+ * the first one.
  *
- * @throws PdRefused when PD knows this store and will not have it (tombstone, duplicated address)
+ * @throws PdRefused if PD rejects this store (tombstone or duplicate address).
  */
 export async function joinCluster(options: JoinOptions): Promise<Identity> {
   const { link, log } = options;
@@ -42,7 +43,7 @@ async function newIdentity(options: JoinOptions): Promise<Identity> {
   return identity;
 }
 
-/** Every new store tries; PD lets exactly one of them win. */
+/** Bootstraps the cluster unless that is already done. Every new store tries, and PD accepts exactly one. */
 async function bootstrapIfNeeded(store: StoreMessage, options: JoinOptions): Promise<void> {
   while (!(await ask(options, 'IsBootstrapped', {})).bootstrapped) {
     await bootstrap(store, options).catch((error: Error) => {
@@ -51,7 +52,10 @@ async function bootstrapIfNeeded(store: StoreMessage, options: JoinOptions): Pro
   }
 }
 
-/** The whole key space with one peer here, as PD demands; the seed regions push it out. */
+/**
+ * Bootstraps with the region that PD requires, which covers the whole key space and has one peer on this store. The
+ * seed regions later replace it.
+ */
 async function bootstrap(store: StoreMessage, options: JoinOptions): Promise<void> {
   const { id } = await ask(options, 'AllocID', {});
   const { id: peerId } = await ask(options, 'AllocID', {});
@@ -67,14 +71,14 @@ async function bootstrap(store: StoreMessage, options: JoinOptions): Promise<voi
 }
 
 /**
- * Takes ids from PD until they lie above `last`: the seed layout chose ids by itself, and a peer that PD adds later must
- * not get one of them. Stores share the work.
+ * Allocates IDs from PD until they exceed `last`. The seed layout chooses its own IDs, which PD must not reuse for
+ * peers that it adds later. All stores share this work.
  */
 export async function passIds(options: Pick<JoinOptions, 'link' | 'retryMs'>, last: number): Promise<void> {
   for (let id = 0; id <= last; ) id = Number((await ask(options, 'AllocID', {})).id);
 }
 
-/** Repeats until PD answers. */
+/** Calls a PD method, retrying until PD responds. */
 async function ask<M extends keyof PdMethods>(
   options: Pick<JoinOptions, 'link' | 'retryMs'>,
   method: M,

@@ -1,21 +1,24 @@
 import { createPdStub, type PdStub, type PdStubOptions } from './pd-stub.js';
 
-/** The PD leader as some member names it: no proof that it still serves. */
+/** The PD leader as reported by one member. It may no longer be serving. */
 export interface NamedLeader {
   readonly clusterId: string;
   readonly url: string;
-  /** Client URLs of all members that the answer listed. */
+  /** Client URLs of all members listed in the response. */
   readonly members: readonly string[];
 }
 
 export interface FindLeaderOptions extends Omit<PdStubOptions, 'url'> {
   /** Client URLs of every member known so far. */
   readonly members: readonly string[];
-  /** Asked only if nobody else names a leader: it may be frozen, or believe in itself longer than the others do. */
+  /**
+   * The previous leader, which is queried only if no other member reports a leader. It may be frozen, or may still
+   * consider itself the leader.
+   */
   readonly oldLeader: string | null;
 }
 
-/** Asks the members who leads; null when none of them knows. */
+/** Queries the members for the current leader. Returns `null` if none of them knows it. */
 export async function findLeader(options: FindLeaderOptions): Promise<NamedLeader | null> {
   const others = options.members.filter((url) => url !== options.oldLeader);
   const named = await firstAnswer(others.map((url) => askMember(url, options)));
@@ -32,7 +35,10 @@ async function askMember(url: string, options: FindLeaderOptions): Promise<Named
   }
 }
 
-/** A member without quorum answers too, but names no leader. */
+/**
+ * Queries one member for the leader, and throws if it reports none. A member without quorum responds, but with no
+ * leader.
+ */
 async function whoLeads(stub: PdStub): Promise<NamedLeader> {
   const { header, leader, members } = await stub.call('GetMembers', {});
   const url = leader?.client_urls[0];

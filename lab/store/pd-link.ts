@@ -6,10 +6,10 @@ import type { PdErrorType, PdMethods, WithHeader } from './pd-messages.js';
 import { createPdStub, type PdStub, type RegionHeartbeatStream } from './pd-stub.js';
 import type { PdTimes } from './times.js';
 
-/** No PD leader answered: the caller tries again when the link found one. */
+/** Thrown when no PD leader responds. The caller should retry once the link has found one. */
 export class PdUnavailable extends Error {}
 
-/** PD answered, and said no. */
+/** Thrown when PD responds with an error. */
 export class PdRefused extends Error {
   constructor(
     readonly type: PdErrorType,
@@ -22,33 +22,36 @@ export class PdRefused extends Error {
 /** A request without its header, which the link adds. */
 export type Headless<M extends keyof PdMethods> = Omit<PdMethods[M]['request'], 'header'>;
 
-/** The way to whoever leads PD now. */
+/** A connection that follows the current PD leader. */
 export interface PdLink {
-  /** Of the cluster that this store belongs to, else that the first answer named; empty before it. */
+  /** ID of this store's cluster. For a new store, it is empty until PD's first response supplies it. */
   readonly clusterId: string;
-  /** Rejects with {@link PdUnavailable} or {@link PdRefused}; the first makes the link look for the leader again. */
+  /**
+   * Calls a PD method. Rejects with {@link PdUnavailable}, which also triggers leader discovery, or with {@link
+   * PdRefused}.
+   */
   call<M extends keyof PdMethods>(method: M, request: Headless<M>): Promise<PdMethods[M]['response']>;
-  /** A new stream to the leader; null while there is none. */
+  /** Opens a new heartbeat stream to the leader. Returns `null` while there is no leader. */
   openStream(): RegionHeartbeatStream | null;
-  /** The caller saw the leader fail in a way that no unary call showed. */
+  /** Reports a leader failure that the caller detected outside a unary call. */
   lost(why: string): void;
   close(): void;
 }
 
 export interface PdLinkOptions {
   readonly endpoints: readonly string[];
-  /** Of the cluster that this store joined earlier; null at its first start. */
+  /** ID of the cluster that this store joined earlier, or `null` on its first start. */
   readonly clusterId: string | null;
   readonly times: PdTimes;
   readonly log: Log;
   readonly metrics: StoreMetrics;
-  /** A leader was found, perhaps the same as before: streams of the last one must be replaced. */
+  /** Called when a leader is found, even if it is the same one as before. Existing streams must be replaced. */
   readonly onLeader: () => void;
-  /** PD belongs to another cluster than this store: it must not go on. */
+  /** Called when PD belongs to a different cluster. The store must stop. */
   readonly onWrongCluster: (message: string) => void;
 }
 
-/** Starts to look for the PD leader at once, and does so again whenever it is lost. */
+/** Creates a link that discovers the PD leader immediately, and again whenever the leader is lost. */
 export function createPdLink(options: PdLinkOptions): PdLink {
   const { times, log, metrics } = options;
   let members = [...options.endpoints];
@@ -57,7 +60,9 @@ export function createPdLink(options: PdLinkOptions): PdLink {
   let stub: PdStub | null = null;
   let seeking = false;
   let closed = false;
-  /** Consecutive losses without a single answer in between; they make the next look wait. */
+  /**
+   * Consecutive failures since the last successful response. Determines the backoff before the next discovery attempt.
+   */
   let failures = 0;
 
   async function seek(): Promise<void> {
@@ -89,7 +94,7 @@ export function createPdLink(options: PdLinkOptions): PdLink {
   function lost(why: string): void {
     if (closed || seeking) return;
     log.warn('util.rs', 'PD leader is lost', { leader, why });
-    // Being named is no proof: a member that just failed may be named again at once.
+    // Always back off, because a member that just failed may immediately be reported as the leader again.
     failures = Math.max(failures, 1);
     void seek();
   }

@@ -1,11 +1,11 @@
 /**
- * The messages of pdpb.proto that a store uses, as proto-loader gives and takes them: 64-bit numbers come as text and
- * may be given as number or text, absent messages are null.
+ * The pdpb.proto messages that a store uses, in proto-loader's representation. 64-bit numbers are received as strings
+ * and can be sent as numbers or strings. Missing messages are `null`.
  */
 
 import type { PeerRole } from './layout.js';
 
-/** A 64-bit number on its way out. */
+/** A 64-bit number in an outgoing message. */
 export type Uint64 = number | string;
 
 export interface RequestHeader {
@@ -21,7 +21,7 @@ export type PdErrorType =
   | 'INCOMPATIBLE_VERSION'
   | 'REGION_NOT_FOUND';
 
-/** `error` may be set although the gRPC status is OK. */
+/** Header of a PD response. `error` may be set even if the gRPC status is OK. */
 export interface ResponseHeader {
   cluster_id: string;
   error: { type: PdErrorType; message: string } | null;
@@ -73,7 +73,7 @@ export interface StoreStatsMessage {
   network_slow_scores: Record<string, number>;
   sending_snap_count: number;
   receiving_snap_count: number;
-  /** The process was told to end and waits for its leaders to be moved away. */
+  /** True if the process is shutting down and waiting for its leaders to be evicted. */
   is_stopping: boolean;
 }
 
@@ -95,7 +95,7 @@ export interface RegionHeartbeatResponse extends WithHeader {
   target_peer: IncomingPeer | null;
   transfer_leader: { peer: IncomingPeer | null; peers: IncomingPeer[] } | null;
   change_peer: ChangePeerMessage | null;
-  /** Present and empty is not absent: it leaves a joint configuration. */
+  /** An empty list differs from an absent field, because it exits a joint configuration. */
   change_peer_v2: { changes: ChangePeerMessage[] } | null;
   merge: object | null;
   split_region: object | null;

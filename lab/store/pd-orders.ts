@@ -4,21 +4,24 @@ import type { PeerChange } from './region-change.js';
 
 interface Addressed {
   readonly regionId: number;
-  /** The region as PD last saw it. */
+  /** The region epoch as PD last saw it. */
   readonly confVer: number;
   readonly version: number;
-  /** Peer id of the leader in PD's view. */
+  /** Peer ID of the leader according to PD. */
   readonly leader: number;
 }
 
-/** One step of one of PD's operators, as it comes in on the stream of region heartbeats. */
+/** One step of a PD operator, as received on the region heartbeat stream. */
 export type PdOrder =
-  /** Any of `targets` will do. */
+  /** Any of `targets` is acceptable. */
   | (Addressed & { readonly kind: 'transfer leader'; readonly targets: readonly PeerPlace[] })
-  /** One change is made at once, several enter a joint configuration, none leaves it. */
+  /** A single change is applied directly, several enter a joint configuration, and an empty list exits it. */
   | (Addressed & { readonly kind: 'change peer'; readonly changes: readonly PeerChange[] });
 
-/** Null for a keep-alive, and for what the lab's regions cannot do (split, merge). */
+/**
+ * Extracts the command from a heartbeat response. Returns `null` for keep-alives and for operations that lab regions do
+ * not support (split, merge).
+ */
 export function orderIn(message: RegionHeartbeatResponse): PdOrder | null {
   const { region_id, region_epoch, target_peer, transfer_leader, change_peer, change_peer_v2 } = message;
   if (region_epoch === null || target_peer === null) return null;

@@ -18,28 +18,33 @@ export interface PdSessionOptions {
   readonly link: PdLink;
   readonly storeHeartbeatMs: number;
   readonly regionHeartbeatMs: number;
-  /** Wait before the first store heartbeat: none for a new store, one interval after a restart, as TiKV does. */
+  /**
+   * Delay before the first store heartbeat. As in TiKV, it is zero for a new store and one interval after a restart.
+   */
   readonly firstHeartbeatMs: number;
   readonly stats: () => StoreStatsMessage;
   readonly ledRegions: () => readonly RegionReport[];
-  /** PD wants something of a region, as far as it knows led from here. */
+  /** Called when PD sends a command for a region that it believes this store leads. */
   readonly onOrder: (order: PdOrder) => void;
-  /** PD wants a region to be split, which the lab's cannot be. */
+  /** Called when PD requests a split, which lab regions do not support. */
   readonly onSplitOrder: () => void;
   readonly clock: Clock;
   readonly log: Log;
   readonly metrics: StoreMetrics;
 }
 
-/** What a store keeps telling PD after it joined. */
+/** A store's ongoing heartbeats to PD after it has joined. */
 export interface PdSession {
-  /** The link found a leader: replace the stream, store heartbeat first, then every led region. */
+  /**
+   * Handles a newly found PD leader. Replaces the stream, sends a store heartbeat, and then reports every region that
+   * this store leads.
+   */
   onLeader(): Promise<void>;
-  /** A led region may have something new to tell. */
+  /** Signals that a region led by this store may have changes to report. */
   notice(): void;
-  /** A led region has something to tell that PD waits for. */
+  /** Signals that a region led by this store has a change that PD is waiting for. */
   urge(): void;
-  /** A store heartbeat out of turn; false when PD did not take it. */
+  /** Sends an extra store heartbeat immediately. Returns `false` if PD did not accept it. */
   tell(): Promise<boolean>;
   close(): void;
 }
@@ -64,7 +69,8 @@ export function startPdSession(options: PdSessionOptions): PdSession {
     const reply = await link.call('StoreHeartbeat', { stats: options.stats() }).catch((error: Error) => {
       const isTombstone = error instanceof PdRefused && error.type === 'STORE_TOMBSTONE';
       log.warn('pd.rs', 'store heartbeat failed', { err: isTombstone ? 'StoreTombstone' : error.message });
-      // PD would believe the heartbeats of its regions all the same. The process runs on, as TiKV's does.
+      // Stop reporting, because PD would still accept a tombstone's region heartbeats. The process keeps running, as
+      // TiKV's does.
       if (isTombstone) close();
       return null;
     });
@@ -99,10 +105,10 @@ export function startPdSession(options: PdSessionOptions): PdSession {
     };
     fresh.on('data', (message: RegionHeartbeatResponse) => {
       receive(message);
-      // Whoever knows no cluster leads none: it lost the leadership, and hears nothing more on this stream.
+      // NOT_BOOTSTRAPPED means that the member has lost leadership and will read nothing more from this stream.
       if (message.header?.error?.type === 'NOT_BOOTSTRAPPED') ended(message.header.error.message);
     });
-    // An ended stream is a lost leader whatever its status: a follower ends it with OK.
+    // Treat the end of the stream as a lost leader regardless of status, because a follower ends it with OK.
     fresh.on('error', (error: Error) => ended(error.message));
     fresh.on('end', () => ended('the stream of region heartbeats ended'));
   }

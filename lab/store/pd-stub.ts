@@ -2,12 +2,15 @@ import { type ClientDuplexStream, credentials, makeGenericClientConstructor, typ
 import { pdService } from '../pdpb.js';
 import type { PdMethods, RegionHeartbeatRequest, RegionHeartbeatResponse } from './pd-messages.js';
 
-/** The bidirectional stream on which a store reports its led regions. */
+/** The bidirectional stream on which a store reports the regions that it leads. */
 export type RegionHeartbeatStream = ClientDuplexStream<RegionHeartbeatRequest, RegionHeartbeatResponse>;
 
-/** gRPC client of one PD member. */
+/** A gRPC client for one PD member. */
 export interface PdStub {
-  /** Rejects with grpc-js' ServiceError; an error inside the header of the answer is the caller's to read. */
+  /**
+   * Makes a unary call, rejecting with grpc-js's ServiceError on failure. The caller must check the response header for
+   * errors.
+   */
   call<M extends keyof PdMethods>(method: M, request: PdMethods[M]['request']): Promise<PdMethods[M]['response']>;
   regionHeartbeat(): RegionHeartbeatStream;
   close(): void;
@@ -18,19 +21,19 @@ export interface PdStubOptions {
   readonly url: string;
   /** Deadline of a unary call. */
   readonly unaryMs: number;
-  /** Silence after which the connection is probed, and how long the answer may take (TiKV: 10 s and 3 s). */
+  /** Idle time before a keep-alive ping, and the timeout for its response (TiKV: 10 s and 3 s). */
   readonly keepAliveMs: number;
   readonly keepAliveTimeoutMs: number;
 }
 
-/** Opens lazily, with the first call. */
+/** Creates a client that connects lazily, on the first call. */
 export function createPdStub({ url, unaryMs, keepAliveMs, keepAliveTimeoutMs }: PdStubOptions): PdStub {
   const client = new PdClient(new URL(url).host, credentials.createInsecure(), {
     'grpc.keepalive_time_ms': keepAliveMs,
     'grpc.keepalive_timeout_ms': keepAliveTimeoutMs,
-    // A shared subchannel would survive `close` and bring a broken connection into the next session.
+    // A shared subchannel would survive `close` and carry a broken connection into the next session.
     'grpc.use_local_subchannel_pool': 1,
-    // A PD is in the own network, whatever the environment says of proxies.
+    // PD is on the local network, so ignore any proxy settings in the environment.
     'grpc.enable_http_proxy': 0,
   });
   const methods = client as unknown as Record<string, UnaryMethod> & { RegionHeartbeat(): RegionHeartbeatStream };

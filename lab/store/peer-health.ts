@@ -1,16 +1,16 @@
 import type { PeerProgress } from '../raft/member.js';
 import type { PeerMeta, RegionMeta } from './layout.js';
 
-/** What a region leader knows about its followers. */
+/** A region leader's knowledge of its followers. */
 export interface PeerHealthQuestion {
   readonly region: RegionMeta;
-  /** The leader's own peer, left out of the answer. */
+  /** The leader's own peer ID, which is excluded from the result. */
   readonly selfPeerId: number;
-  /** By peer id. */
+  /** Replication progress by peer ID. */
   readonly progress: ReadonlyMap<string, Pick<PeerProgress, 'match'>>;
   /** Index up to which the leader's log is truncated. */
   readonly truncatedIndex: number;
-  /** Ms since the peer last said anything to this leader, by peer id. */
+  /** Returns the milliseconds since the given peer last sent this leader a message. */
   readonly silentMs: (peerId: number) => number;
   readonly peerDownMs: number;
 }
@@ -27,11 +27,11 @@ export interface PeerHealth {
 }
 
 /**
- * Which peers a region leader reports to PD as pending and down.
+ * Returns the peers that a region leader reports to PD as pending or down. A peer is pending if it is too far behind to
+ * catch up from the leader's log (TiKV: `matched` below the truncated index).
  *
- * Pending is a peer that is known to hold less than the leader's log still could give it (TiKV: `matched` below the
- * truncated index). A *new* leader knows nothing, so a dead peer becomes pending with each election, and stays healthy
- * in the report of a leader that has not changed: PD counts one pending peer per lost leader, not per lost replica.
+ * A *new* leader has no progress information, so a dead peer becomes pending after each election, but not while the
+ * leader is unchanged. PD therefore counts one pending peer per lost leader, not per lost replica.
  */
 export function peerHealth(question: PeerHealthQuestion): PeerHealth {
   const { region, selfPeerId, progress, truncatedIndex, silentMs, peerDownMs } = question;

@@ -1,10 +1,13 @@
-/** What a store remembers of its part in a region beside the Raft log, in one write with it. */
+/** A store's metadata about its peer of a region, written atomically with the Raft log. */
 export interface PeerNote {
-  /** The newest peer of the region on this store. Ids rise, so every other one that a message names is older. */
+  /** ID of the newest peer of the region on this store. IDs increase, so any other peer named in a message is older. */
   readonly peer: number;
-  /** `conf_ver` of a configuration to which the peer belonged: one that is newer and lacks it has removed it. */
+  /**
+   * The `conf_ver` of a configuration that included the peer. A newer configuration without the peer means that it was
+   * removed.
+   */
   readonly since: number;
-  /** It was removed, and its data with it (TiKV: `PeerState::Tombstone`). */
+  /** Set if the peer and its data were removed (TiKV: `PeerState::Tombstone`). */
   readonly gone?: true;
 }
 
@@ -12,7 +15,7 @@ export function encodeNote(note: PeerNote): string {
   return JSON.stringify(note);
 }
 
-/** @throws SyntaxError for a text that {@link encodeNote} did not make */
+/** @throws SyntaxError if the text was not produced by {@link encodeNote}. */
 export function decodeNote(text: string): PeerNote {
   return JSON.parse(text) as PeerNote;
 }

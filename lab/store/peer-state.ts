@@ -4,20 +4,26 @@ import type { PeerMeta, RegionMeta } from './layout.js';
 import { changedRegion } from './region-change.js';
 import { decodeSnapshot, encodeSnapshot } from './region-snapshot.js';
 
-/** Everything that Raft replicates of one region: its data, and what it is. Changed by applied entries and snapshots only. */
+/**
+ * The replicated state of one region, consisting of its data and metadata. Only applied entries and snapshots change
+ * it.
+ */
 export interface PeerState {
   readonly meta: RegionMeta;
   readonly data: RegionState;
-  /** Index of the newest change of members that is applied, or of the snapshot that holds it. */
+  /** Index of the latest applied membership change, or of the snapshot that includes it. */
   readonly changedAt: number;
-  /** `change`: what the entry makes of the group, for an entry that changes it. Returns peers that are new. */
+  /**
+   * Applies an entry and returns any newly added peers. For a membership change, `change` is the resulting
+   * configuration.
+   */
   apply(entry: Entry, change: Installed | undefined): readonly PeerMeta[];
   restore(snapshot: { readonly index: number; readonly data: string }): void;
-  /** Text for the log's snapshot. */
+  /** Serialises the state for a Raft snapshot. */
   snapshot(): string;
 }
 
-/** A peer without peers: it was told that it belongs to the region, and knows nothing else yet. */
+/** Creates the state of an uninitialised peer, which knows its region ID but has no data or peer list yet. */
 export function createPeerState(regionId: number): PeerState {
   const data = createRegionState();
   let meta: RegionMeta = { id: regionId, startKey: '', endKey: '', confVer: 0, version: 0, peers: [] };

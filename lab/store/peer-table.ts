@@ -3,8 +3,11 @@ import type { RegionPeer } from './region-peer.js';
 import type { PeerMessage } from './store-frames.js';
 
 /**
- * What a message is to this store. `stale`: for a peer that is gone or never was. `occupied`: for a peer that is newer
- * than the one here, which has to go first. `unknown`: a leader asks for a peer that does not exist yet.
+ * Classification of an incoming message by its target peer.
+ *
+ * - `stale`: the peer was destroyed or never existed.
+ * - `occupied`: the peer is newer than this store's current one, which must be destroyed first.
+ * - `unknown`: a leader is addressing a peer that does not exist yet.
  */
 export type Admission =
   | { readonly kind: 'known'; readonly region: RegionPeer }
@@ -12,12 +15,12 @@ export type Admission =
   | { readonly kind: 'unknown' }
   | { readonly kind: 'stale' };
 
-/** The peers of a store by region, and the ids of those that are gone for good. */
+/** A store's peers by region, plus the IDs of destroyed peers. */
 export class PeerTable {
   readonly #byId: Map<number, RegionPeer>;
   readonly #gone: Map<number, number>;
 
-  /** `gone`: the last peer of a region that was destroyed here, by region id. */
+  /** @param gone - ID of the last peer destroyed on this store, keyed by region ID. */
   constructor(peers: readonly RegionPeer[], gone: ReadonlyMap<number, number>) {
     this.#byId = new Map(peers.map((peer) => [peer.regionId, peer]));
     this.#gone = new Map(gone);
@@ -27,7 +30,7 @@ export class PeerTable {
     return [...this.#byId.values()];
   }
 
-  /** Peers that belong to their regions, as far as is known here. */
+  /** Peers that, as far as this store knows, are members of their regions. */
   get members(): RegionPeer[] {
     return this.all.filter(({ isMember }) => isMember);
   }
@@ -44,13 +47,16 @@ export class PeerTable {
     this.#byId.set(region.regionId, region);
   }
 
-  /** The id stays taken: a late message must not bring the peer back. */
+  /** Removes a peer but remembers its ID, so that a late message cannot recreate it. */
   remove({ regionId, peerId }: RegionPeer): void {
     this.#byId.delete(regionId);
     this.#gone.set(regionId, peerId);
   }
 
-  /** Peer ids of a region rise, so what is older than the newest known here is gone for good. */
+  /**
+   * Classifies an incoming message. Peer IDs increase within a region, so any peer older than the newest known one is
+   * permanently gone.
+   */
   admit(regionId: number, message: PeerMessage): Admission {
     const region = this.#byId.get(regionId);
     const to = Number(message.to);

@@ -2,22 +2,22 @@ import type { StoredGroup } from '../raft/storage.js';
 import type { RaftRestored } from '../raft/types.js';
 import { decodeNote } from './peer-note.js';
 
-/** One peer as it was when the process ended. */
+/** The persisted state of one peer. */
 export interface StoredPeer {
   readonly regionId: number;
   readonly peerId: number;
-  /** `conf_ver` of a configuration to which it belonged. */
+  /** The `conf_ver` of a configuration that included the peer. */
   readonly since: number;
   readonly restored: RaftRestored;
 }
 
 export interface PeersOnDisk {
   readonly places: readonly StoredPeer[];
-  /** The last peer of each region that was destroyed here, by region id. */
+  /** ID of the last peer destroyed on this store, keyed by region ID. */
   readonly gone: ReadonlyMap<number, number>;
 }
 
-/** Sorts what the disk knows by what its notes say. A group without a note is nobody's. */
+/** Splits the stored groups into live and destroyed peers, based on their notes. Groups without a note are ignored. */
 export function peersOnDisk(groups: ReadonlyMap<string, StoredGroup>): PeersOnDisk {
   const places: StoredPeer[] = [];
   const gone = new Map<number, number>();

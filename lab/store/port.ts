@@ -9,7 +9,7 @@ import type { LocalError, RegionResult } from './waiting.js';
 export interface PortOptions {
   readonly host: string;
   readonly port: number;
-  /** Null until the regions exist: before that every region is unknown. */
+  /** Returns `null` until the regions exist. Until then, every region is reported as not found. */
   readonly raft: () => MultiRaft | null;
   readonly addressOf: (storeId: number) => string | undefined;
   readonly metrics: StoreMetrics;

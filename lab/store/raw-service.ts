@@ -3,16 +3,16 @@ import { Server, ServerCredentials, type sendUnaryData, status } from '@grpc/grp
 import { type RegionContext, type RegionErrorMessage, tikvService } from '../tikvpb.js';
 import type { ClientReply, ClientRequest, RegionError } from './client-protocol.js';
 
-/** Answers a request, whatever protocol brought it. */
+/** Handles a client request, regardless of the protocol it arrived on. */
 export type Serve = (request: ClientRequest) => Promise<ClientReply>;
 
-/** TiKV's own protocol for applications, on connections that its port hands over. */
+/** Serves TiKV's gRPC client protocol on connections handed over by the store's port. */
 export interface RawService {
   take(socket: Socket): void;
   close(): void;
 }
 
-/** Nothing is made before the first such connection: most labs never see one. */
+/** Creates the service lazily, on the first gRPC connection, because most labs never receive one. */
 export function createRawService(serve: Serve): RawService {
   let running: ReturnType<typeof start> | undefined;
   return {

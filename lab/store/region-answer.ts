@@ -1,7 +1,7 @@
 import type { PeerProgress } from '../raft/member.js';
 import type { RegionPeer } from './region-peer.js';
 
-/** `GET /region/{id}`: the local peer as TiKV shows it. */
+/** Builds the response to `GET /region/{id}`, which shows the local peer in TiKV's format. */
 export function regionAnswer({ meta, peerId, node }: RegionPeer): object {
   const leader = node.leader === null ? 0 : Number(node.leader);
   return {
@@ -41,7 +41,7 @@ const RAFT_STATES = {
 
 const REPLICATION_STATES = { probe: 'Probe', replicate: 'Replicate', snapshot: 'Snapshot' } as const;
 
-/** Empty on a follower, as TiKV's is. */
+/** Returns the replication progress of each peer. As in TiKV, it is empty on a follower. */
 function progressOf({ meta, peerId, node }: Pick<RegionPeer, 'meta' | 'peerId' | 'node'>): object {
   const { lastIndex } = node;
   const progress = node.progress();

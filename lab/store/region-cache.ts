@@ -1,26 +1,29 @@
 import { holdsKey } from './layout.js';
 import type { ListedRegion, PdDirectory } from './pd-http.js';
 
-/** A region as a client last saw it, with the addresses to try, the supposed leader's first. */
+/** A client's cached view of a region, with the addresses of its peers. The presumed leader is tried first. */
 export interface CachedRegion {
   readonly id: number;
   readonly leader: string | null;
   readonly addresses: readonly string[];
 }
 
-/** What a client remembers of who leads which region. */
+/** A client's cache of region leaders. */
 export interface RegionCache {
-  /** Reads PD only when nothing fits the key; null when PD did not answer either. */
+  /**
+   * Returns the region that contains the key, querying PD only on a cache miss. Returns `null` if PD does not supply
+   * one either.
+   */
   find(key: string): Promise<CachedRegion | null>;
-  /** A store named the leader, or turned out not to be it. */
+  /** Updates a region's leader after a store named the leader or turned out not to be it. */
   setLeader(regionId: number, address: string | null): void;
-  /** What is remembered proved wrong; PD is read again, but not more often than the minimum distance. */
+  /** Reloads the cache from PD after it proved stale, at most once per `minRefreshMs`. */
   refresh(): Promise<void>;
 }
 
 export interface RegionCacheOptions {
   readonly directory: PdDirectory;
-  /** Shortest time between two reads of PD's lists. */
+  /** Minimum interval between refreshes from PD. */
   readonly minRefreshMs: number;
   readonly monotonicMs: () => number;
 }
@@ -30,7 +33,7 @@ interface Known extends ListedRegion {
   leader: string | null;
 }
 
-/** Starts empty. */
+/** Creates an empty cache. */
 export function createRegionCache({ directory, minRefreshMs, monotonicMs }: RegionCacheOptions): RegionCache {
   let known: Known[] = [];
   let readAt = Number.NEGATIVE_INFINITY;

@@ -2,29 +2,32 @@ import { roleIn } from '../raft/membership.js';
 import type { ChangeStep, Entry, Membership, MembershipChange } from '../raft/types.js';
 import type { PeerMeta, PeerPlace, PeerRole, RegionMeta } from './layout.js';
 
-/** One wish of PD: `add-voter` also promotes a learner, `add-learner` also demotes a voter. */
+/** One change requested by PD. `add-voter` also promotes a learner, and `add-learner` also demotes a voter. */
 export interface PeerChange {
   readonly kind: ChangeStep['kind'];
   readonly peer: PeerPlace;
 }
 
-/** What to put into the region's log, or why not. */
+/** The change to append to the region's log, or the reason for refusing it. */
 export type ChangePlan =
   | { readonly ok: true; readonly change: MembershipChange }
   | { readonly ok: false; readonly why: string };
 
 export interface ChangeQuestion {
   readonly meta: RegionMeta;
-  /** Peer id of the leader, who is asked. */
+  /** Peer ID of the leader that received the request. */
   readonly leader: number;
-  /** One is made at once, several enter a joint configuration, none leaves it. */
+  /** A single change is applied directly, several enter a joint configuration, and an empty list exits it. */
   readonly changes: readonly PeerChange[];
 }
 
 /**
- * What TiKV would make of PD's changes before Raft has a say (TiKV: `check_conf_change`): a leader neither removes nor
- * at once demotes itself, a voter leaves a joint configuration as a learner only, and a store holds one peer of a region. A
- * joint configuration is for voters that change.
+ * Validates PD's changes as TiKV does before proposing them to Raft (TiKV: `check_conf_change`).
+ *
+ * - A leader cannot remove itself, or demote itself in a single step.
+ * - A joint change can demote a voter but cannot remove it directly.
+ * - A store can have only one peer of a region.
+ * - A joint change must affect at least one voter.
  */
 export function planChange({ meta, leader, changes }: ChangeQuestion): ChangePlan {
   const why = refusal({ meta, leader, changes });
@@ -35,10 +38,10 @@ export function planChange({ meta, leader, changes }: ChangeQuestion): ChangePla
 }
 
 /**
- * The region once a change is applied. Roles are what Raft's configuration says; a change counts one in the epoch for
- * each peer that it moves, also when the joint configuration is left.
+ * Returns the region after a membership change is applied, with roles taken from the Raft configuration. `conf_ver`
+ * increases by one per changed peer, including when a joint configuration is exited.
  *
- * @param membership - in force after `entry`
+ * @param membership - The configuration in effect after `entry`.
  */
 export function changedRegion(meta: RegionMeta, entry: Entry, membership: Membership): RegionMeta {
   const places: PeerPlace[] = [...meta.peers, ...(entry.data === '' ? [] : decodePlaces(entry.data))];
@@ -71,7 +74,10 @@ function refusal({ meta, leader, changes }: ChangeQuestion): string | undefined 
   return undefined;
 }
 
-/** Without one a joint configuration would differ in nothing from what it leads to; PD asks for none. */
+/**
+ * Checks whether a change adds or demotes a voter. Without such a change, a joint configuration would be identical to
+ * its result, and PD never requests one.
+ */
 function movesVoter(meta: RegionMeta, { kind, peer }: PeerChange): boolean {
   const isVoter = peerOf(meta, peer.id)?.role === 'Voter';
   return kind === 'add-voter' ? !isVoter : kind === 'add-learner' && isVoter;

@@ -12,23 +12,23 @@ export interface RegionPeerOptions {
   readonly regionId: number;
   readonly peerId: number;
   readonly storeId: number;
-  /** `conf_ver` of a configuration to which the peer belonged. */
+  /** The `conf_ver` of a configuration that included the peer. */
   readonly since: number;
-  /** What the disk holds; blank for a peer that was just asked for. */
+  /** The persisted state, which is blank for a newly created peer. */
   readonly restored: RaftRestored;
   readonly times: ClusterTimes;
   readonly random: () => number;
   readonly monotonicMs: () => number;
 }
 
-/** Log entries after which a region truncates its log. */
+/** Number of log entries after which a region truncates its log. */
 const COMPACT_AFTER = 256;
-/** A peer that lags holds back the truncation until the log is this long (TiKV: `raft-log-gc-count-limit`). */
+/** Log length at which truncation no longer waits for a lagging peer (TiKV: `raft-log-gc-count-limit`). */
 const COMPACT_REGARDLESS = 32 * COMPACT_AFTER;
-/** Writes under way in one region; more is answered ServerIsBusy. */
+/** Maximum number of in-flight writes per region. Further writes get ServerIsBusy. */
 const MAX_WAITING = 1024;
 
-/** One replica of one region: its Raft member, its data, and the requests that wait for either. */
+/** One replica of a region, with its Raft member, its data and its pending requests. */
 export class RegionPeer {
   readonly regionId: number;
   readonly peerId: number;
@@ -47,12 +47,12 @@ export class RegionPeer {
     this.contacts = createContacts(monotonicMs);
     this.#state = createPeerState(regionId);
     const { raftElectionTicks: electionTicks, raftHeartbeatTicks: heartbeatTicks } = times;
-    // Who belongs to the group stands in the snapshot, with which every region begins.
+    // The membership comes from the snapshot that every region starts with.
     this.node = new RaftNode({ id: String(peerId), voters: [], electionTicks, heartbeatTicks, random }, restored);
     if (restored.snapshot !== null) this.#state.restore(restored.snapshot);
   }
 
-  /** As applied here; without peers until the leader's first snapshot. */
+  /** Region metadata as applied on this peer. A new peer's list of peers is empty until the leader's first snapshot. */
   get meta(): RegionMeta {
     return this.#state.meta;
   }
@@ -61,18 +61,21 @@ export class RegionPeer {
     return this.#state.data;
   }
 
-  /** As the region knows this peer; a learner where it does not know it (yet, or any more). */
+  /**
+   * This peer's entry in the region metadata. Falls back to a learner if the peer is not listed yet, or is no longer
+   * listed.
+   */
   get self(): PeerMeta {
     const { peerId: id, storeId } = this;
     return this.meta.peers.find((peer) => peer.id === id) ?? { id, storeId, role: 'Learner' };
   }
 
-  /** Has the region's data, or had it. */
+  /** True if the peer has received the region's data. */
   get isInitialized(): boolean {
     return this.meta.peers.length > 0;
   }
 
-  /** Belongs to the region, as far as applied here. */
+  /** True if the peer is in the region's configuration, as applied on this peer. */
   get isMember(): boolean {
     return this.meta.peers.some(({ id }) => id === this.peerId);
   }
@@ -81,12 +84,17 @@ export class RegionPeer {
     return this.node.role === 'leader';
   }
 
-  /** Leads and has committed an entry of its own term, so that its word is the region's. */
+  /**
+   * True if the peer is the leader, has a valid lease and has committed an entry in its own term, so that its state is
+   * authoritative.
+   */
   get isServing(): boolean {
     return this.node.readIndex() !== null;
   }
 
-  /** Every voter has applied the newest change of members, so nobody can need those who were removed by it. */
+  /**
+   * True if every voter has applied the latest membership change, so that the peers it removed are no longer needed.
+   */
   get isSettled(): boolean {
     const { membership } = this.node;
     const progress = this.node.progress();
@@ -109,10 +117,10 @@ export class RegionPeer {
   }
 
   /**
-   * Applies entries that the log committed, and answers who waited for them.
+   * Applies committed entries and completes the requests that were waiting for them.
    *
-   * @param changes - of the same Ready: what each change of members makes of the group
-   * @returns peers that the region did not have before
+   * @param changes - The resulting configuration of each membership change, from the same Ready.
+   * @returns The peers that were added to the region.
    */
   apply(committed: readonly Entry[], changes: readonly Installed[]): PeerMeta[] {
     const changeAt = new Map(changes.map((change) => [change.index, change]));
@@ -126,17 +134,17 @@ export class RegionPeer {
     return added;
   }
 
-  /** A snapshot from the leader replaces everything. */
+  /** Replaces the whole state with a snapshot from the leader. */
   restore(snapshot: Snapshot): void {
     this.#state.restore(snapshot);
   }
 
-  /** Leadership is gone: what becomes of the waiting writes is unknown here. */
+  /** Fails all pending requests after leadership is lost. The outcome of the pending writes is unknown. */
   dropWaiting(): void {
     this.#waiting.drop();
   }
 
-  /** Truncates the log when it grew long, unless a peer still needs it. */
+  /** Truncates the log once it is long, unless a peer still needs its entries. */
   compactIfLong(): void {
     const { appliedIndex, snapshotIndex } = this.node;
     const length = appliedIndex - snapshotIndex;
@@ -145,17 +153,17 @@ export class RegionPeer {
     this.compact();
   }
 
-  /** Makes a snapshot of what is applied: what a peer gets that the log cannot serve. */
+  /** Takes a snapshot of the applied state, for peers that cannot catch up from the log. */
   compact(): void {
     this.node.compact(this.node.appliedIndex, this.#state.snapshot());
   }
 
-  /** The message as it travels. */
+  /** Wraps a message in its envelope for sending. */
   letter(message: PeerMessage): Letter {
     return { regionId: this.regionId, confVer: this.meta.confVer, message };
   }
 
-  /** Store of a peer that the region has, or that was heard. */
+  /** Returns the store of a peer that is in the region or has been heard from. */
   storeOf(peerId: string): number | undefined {
     return this.meta.peers.find(({ id }) => String(id) === peerId)?.storeId ?? this.contacts.places.get(peerId);
   }

@@ -2,7 +2,7 @@ import type { Clock } from './clock.js';
 import type { PeerMeta, RegionMeta } from './layout.js';
 import type { PeerHealth } from './peer-health.js';
 
-/** What a leader tells PD about its region. */
+/** A leader's report to PD about its region. */
 export interface RegionReport extends PeerHealth {
   readonly meta: RegionMeta;
   readonly leaderPeer: PeerMeta;
@@ -12,28 +12,33 @@ export interface RegionReport extends PeerHealth {
 }
 
 export interface RegionReporterOptions {
-  /** All regions that are led from here and can speak for themselves. */
+  /** Returns reports for the regions that this store leads and is ready to serve. */
   readonly ledRegions: () => readonly RegionReport[];
-  /** Unchanged regions are reported again after this time. */
+  /** Interval at which unchanged regions are reported. */
   readonly intervalMs: number;
   readonly send: (report: RegionReport) => void;
   readonly clock: Clock;
 }
 
-/** Decides which region heartbeats are due: on the interval, and soon after PD would learn something new. */
+/**
+ * Decides when to send region heartbeats, which is at every interval and shortly after any change that matters to PD.
+ */
 export interface RegionReporter {
-  /** Something may have changed. */
+  /** Signals a possible change, which is checked after a short debounce. */
   notice(): void;
-  /** Something changed that PD waits for: no settling. */
+  /** Signals a change that PD is waiting for, which is reported without the debounce. */
   urge(): void;
-  /** PD has a new stream: it must hear everything again. */
+  /** Reports every region again. Call this when a new stream to PD is opened. */
   resendAll(): void;
   stop(): void;
 }
 
-/** Changes of one moment, such as a new leader and the first answers of its followers, make one heartbeat. */
+/**
+ * Debounce delay. It merges closely spaced changes, such as a new leader and its followers' first responses, into one
+ * heartbeat.
+ */
 const SETTLE_MS = 100;
-/** How often the interval is looked at, in parts of it. */
+/** Number of checks for due heartbeats per interval. */
 const LOOKS_PER_INTERVAL = 24;
 
 interface Sent {
@@ -41,7 +46,7 @@ interface Sent {
   readonly at: number;
 }
 
-/** Starts looking at once. */
+/** Starts checking for due heartbeats immediately. */
 export function startRegionReporter(options: RegionReporterOptions): RegionReporter {
   const { clock, intervalMs } = options;
   let sent = new Map<number, Sent>();
@@ -80,7 +85,7 @@ export function startRegionReporter(options: RegionReporterOptions): RegionRepor
   };
 }
 
-/** Everything that PD must hear about at once; sizes and seconds are not among it. */
+/** Summarises the fields whose changes must be reported promptly. Sizes and durations are excluded. */
 function fingerprintOf({ meta, term, leaderPeer, pending, down }: RegionReport): string {
   const peers = [pending.map(({ id }) => id), down.map(({ peer }) => peer.id)];
   return JSON.stringify([meta.confVer, meta.version, term, leaderPeer.id, ...peers]);

@@ -1,18 +1,21 @@
 import type { Rows } from './kv.js';
 import type { RegionMeta } from './layout.js';
 
-/** The applied state of a region: who it is and what it holds, of the same moment. */
+/** The applied state of a region, with its metadata and data from the same point in time. */
 export interface RegionSnapshot {
   readonly region: RegionMeta;
   readonly rows: Rows;
 }
 
-/** Text for the Raft log's snapshot. Both parts in one text, so that no kill can leave the one without the other. */
+/**
+ * Serialises a Raft snapshot. Metadata and data are stored in one string, so that a crash cannot leave one without the
+ * other.
+ */
 export function encodeSnapshot(snapshot: RegionSnapshot): string {
   return JSON.stringify(snapshot);
 }
 
-/** @throws SyntaxError for a text that {@link encodeSnapshot} did not make */
+/** @throws SyntaxError if the text was not produced by {@link encodeSnapshot}. */
 export function decodeSnapshot(data: string): RegionSnapshot {
   return JSON.parse(data) as RegionSnapshot;
 }

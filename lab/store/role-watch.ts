@@ -7,7 +7,7 @@ export interface RoleWatchOptions {
   readonly onChange: (region: RegionPeer) => void;
 }
 
-/** Notices what changed in a region since the last look, and says so in TiKV's words. */
+/** Detects changes in a peer's Raft role or term, and logs them in TiKV's wording. */
 export interface RoleWatch {
   look(region: RegionPeer): void;
 }
@@ -17,7 +17,9 @@ interface Seen {
   readonly term: number;
 }
 
-/** The Raft core has no callbacks: its state is compared with what was seen before. */
+/**
+ * Creates a watcher that compares each peer's state with its previous state, because the Raft core has no callbacks.
+ */
 export function createRoleWatch({ log, onChange }: RoleWatchOptions): RoleWatch {
   const seen = new WeakMap<RegionPeer, Seen>();
 

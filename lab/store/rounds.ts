@@ -9,30 +9,30 @@ import type { Letter } from './store-frames.js';
 
 export interface RoundsOptions {
   readonly table: PeerTable;
-  /** One write and one sync for what many regions have to persist. */
+  /** Storage that persists the writes of many regions with one write and one sync. */
   readonly disk: Pick<RaftStorage, 'save'>;
-  /** Hands a message to the transport; all messages of one round are followed by one `flush`. */
+  /** Queues a message in the transport. `flush` is called once after all messages of a round. */
   readonly send: (storeId: number, letter: Letter) => void;
   readonly flush: () => void;
-  /** The region has done its work of a round. */
+  /** Called when a region has finished its work for a round. */
   readonly onDone: (region: RegionPeer) => void;
-  /** A change of members is in force on its leader: PD waits for it. */
+  /** Called when a membership change takes effect on the region's leader. PD is waiting for this. */
   readonly onMembers: (region: RegionPeer) => void;
-  /** The disk failed: a store that cannot persist must not go on. */
+  /** Called when the disk fails. A store that cannot persist must stop. */
   readonly onFatal: (error: Error) => void;
   readonly log: Log;
   readonly metrics: StoreMetrics;
 }
 
-/** Rounds of persist, send, apply: the work that the Raft members of a store have to do, many regions at a time. */
+/** Processes a store's Raft work in rounds of persist, send and apply, batching many regions per round. */
 export interface Rounds {
-  /** The region may have something to do. */
+  /** Marks a region as possibly having work to do. */
   wake(region: RegionPeer): void;
-  /** A new peer: the disk learns of it before it answers anybody. */
+  /** Registers a new peer, which is persisted before it responds to any message. */
   begin(region: RegionPeer): void;
-  /** Erases the peer with its log and data, and its answers stop; the disk remembers that it existed. */
+  /** Destroys a peer, erasing its log and data and stopping its responses. A tombstone remains on disk. */
   end(region: RegionPeer): void;
-  /** What is not yet written is lost, as in a crash. */
+  /** Stops processing. As in a crash, anything not yet written is lost. */
   stop(): void;
 }
 
@@ -41,7 +41,7 @@ interface Round {
   readonly ending: readonly RegionPeer[];
 }
 
-/** The peers that the table holds already get their first round at the first `wake`. */
+/** Creates the processing loop. Peers already in the table get their first round at the first `wake`. */
 export function createRounds(options: RoundsOptions): Rounds {
   const { disk, log, metrics, table } = options;
   const dirty = new Set<RegionPeer>(table.all);
@@ -57,7 +57,7 @@ export function createRounds(options: RoundsOptions): Rounds {
 
   async function run(): Promise<void> {
     running = true;
-    // What came in with the same turn of the event loop shares a round; nothing may keep the loop from turning.
+    // Yield, so that work from the same event loop turn shares a round and the loop is never blocked.
     await new Promise(setImmediate);
     for (let round = takeRound(); !isEmpty(round) && !stopped; round = takeRound()) {
       const took = metrics.appendSeconds.startTimer();
@@ -103,7 +103,7 @@ export function createRounds(options: RoundsOptions): Rounds {
     took?.();
     region.node.advance();
     if (ready.changes.length > 0) changed(region);
-    // A new peer gets the region as it is now, itself among the members, and not a snapshot of long ago.
+    // Take a fresh snapshot, so that the new peer receives the current state, with itself listed as a member.
     if (added.length > 0 && region.isLeader) region.compact();
     region.compactIfLong();
     options.onDone(region);

@@ -14,13 +14,13 @@ export interface SeedQuestion {
   readonly retryMs: number;
 }
 
-/** What a store of the first generation starts from. */
+/** The starting state of one of the cluster's initial stores. */
 export interface Seed {
   readonly layout: readonly SeedRegion[];
   readonly addresses: AddressBook;
 }
 
-/** Waits until PD lists every seed store, which gives the ids that the layout needs. */
+/** Waits until PD lists every seed store, and then computes the layout from their IDs. */
 export async function resolveSeed({ directory, seeds, regions, retryMs }: SeedQuestion): Promise<Seed> {
   for (;;) {
     const listed = await directory.stores();
@@ -35,15 +35,15 @@ export async function resolveSeed({ directory, seeds, regions, retryMs }: SeedQu
 }
 
 /**
- * TiKV's regions begin with a log that is already truncated at index 5. A peer at 0 is therefore known to lack
- * something, which is how a new leader's followers count as pending until they answer.
+ * TiKV regions start with a log that is already truncated at index 5. A peer at index 0 is therefore known to be
+ * behind, which is why a new leader's followers count as pending until they respond.
  */
 const INITIAL_INDEX = 5;
 
 /**
- * Writes the empty log of every given region, with the region itself and who of its peers is here.
+ * Writes an empty log for each region, including the region's metadata and the ID of this store's peer.
  *
- * @returns the same, as it would be read back from the disk, by region id as text
+ * @returns The groups as they would be read back from disk, keyed by region ID as a string.
  */
 export async function writeSeedLogs(
   storage: Pick<RaftStorage, 'save'>,
@@ -55,14 +55,14 @@ export async function writeSeedLogs(
   return groups;
 }
 
-/** @throws Error for a region without a peer on this store */
+/** @throws Error if the region has no peer on this store. */
 function seedGroup(region: RegionMeta, storeId: number) {
   const self = region.peers.find((peer) => peer.storeId === storeId);
   if (self === undefined) throw new Error(`region ${region.id} has no peer on store ${storeId}`);
   const voters = region.peers.map((peer) => String(peer.id));
   const data = encodeSnapshot({ region, rows: [] });
   return {
-    // Term 0 says that this peer never promised anything, so that the first election need not wait.
+    // Term 0 shows that no lease can depend on this peer, so the first election need not wait.
     hardState: { term: 0, vote: null, commit: INITIAL_INDEX },
     snapshot: { index: INITIAL_INDEX, term: 0, voters, data },
     entries: [],

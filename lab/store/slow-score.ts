@@ -1,22 +1,28 @@
-/** How a score grows and heals. */
+/** Options that control how a slow score changes. */
 export interface SlowScoreOptions {
-  /** From 100 back to 1 takes this long without a slow probe. */
+  /** Time for the score to fall from 100 to 1 if no probe is slow. */
   readonly recoveryMs: number;
 }
 
-/** 1 is good, 100 the worst; doubles with every round that held a slow probe, falls in proportion to the time without. */
+/**
+ * A score from 1 (healthy) to 100 (worst). It up to doubles in each round with a slow probe, and otherwise falls in
+ * proportion to the elapsed time.
+ */
 export interface SlowScore {
-  /** Rounded as it travels to PD. */
+  /** The score, rounded as it is sent to PD. */
   readonly value: number;
-  /** Ends a round of probes. Without any probe nothing is known and nothing changes but the healing. */
+  /** Ends a round of probes. A round with no probes only lets the score recover. */
   endRound(round: { readonly slow: number; readonly total: number; readonly elapsedMs: number }): void;
 }
 
-/** A share of slow probes from here on counts as all of them (TiKV: `ratio_thresh` 0.1 of its SlowScore). */
+/** Fraction of slow probes at which a round counts as fully slow (TiKV: SlowScore's `ratio_thresh` of 0.1). */
 const RATIO_THRESHOLD = 0.1;
 const WORST = 100;
 
-/** TiKV's SlowScore: multiply by up to two in a bad round, subtract linearly in a good one, stay within 1 and 100. */
+/**
+ * Implements TiKV's SlowScore. A bad round multiplies the score by up to two, and a good round reduces it linearly. The
+ * score stays between 1 and 100.
+ */
 export function createSlowScore({ recoveryMs }: SlowScoreOptions): SlowScore {
   let score = 1;
   return {

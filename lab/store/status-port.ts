@@ -1,10 +1,10 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 
-/** What the status port shows; each answer is made when it is asked for. */
+/** Data sources of the status port. Each is evaluated per request. */
 export interface StatusSources {
   readonly metricsText: () => Promise<string>;
   readonly config: () => object;
-  /** Null for a region without a peer here. */
+  /** Returns `null` if the region has no peer on this store. */
   readonly region: (regionId: number) => object | null;
 }
 
@@ -13,7 +13,7 @@ export interface StatusPortOptions extends StatusSources {
   readonly port: number;
 }
 
-/** TiKV's port 20180: plain HTTP, read only. */
+/** Opens the read-only HTTP status port, equivalent to TiKV's port 20180. */
 export async function openStatusPort({ host, port, ...sources }: StatusPortOptions): Promise<Server> {
   const server = createServer((request, response) => void answer(request, response, sources));
   await new Promise<void>((resolve, reject) => {
@@ -43,7 +43,7 @@ async function answer(request: IncomingMessage, response: ServerResponse, source
 
 interface Answer {
   readonly status: number;
-  /** TiKV sends no content type with plain texts. */
+  /** `null` where TiKV sends plain text without a content type. */
   readonly type: string | null;
   readonly body: string;
 }

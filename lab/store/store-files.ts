@@ -2,30 +2,36 @@ import { join } from 'node:path';
 import { readJson, writeJson } from './json-file.js';
 import type { RegionMeta } from './layout.js';
 
-/** Who this store is; written once and never changed, because PD binds an address to an id for good. */
+/** The identity of a store. It is written once and never changes, because PD permanently binds an address to an ID. */
 export interface Identity {
-  /** Of the PD cluster, as text: it exceeds 2^53. */
+  /** The PD cluster ID, as a string because it exceeds 2^53. */
   readonly clusterId: string;
   readonly storeId: number;
 }
 
-/** Addresses of the other stores by id, as last learned from PD, so that a restart needs nobody. */
+/**
+ * Addresses of the other stores by ID, as last learned from PD. They are persisted, so that a restart does not depend
+ * on PD.
+ */
 export type AddressBook = Readonly<Record<number, string>>;
 
-/** The small files of a data directory beside the Raft log. */
+/** The small files stored next to the Raft log in a data directory. */
 export interface StoreFiles {
   readonly raftDir: string;
-  /** Null before the first start got an id. */
+  /** Returns `null` until the store has obtained an ID on its first start. */
   identity(): Identity | null;
   saveIdentity(identity: Identity): void;
-  /** Regions that the store was founded with; null before it was. What became of them is in the Raft log. */
+  /**
+   * Returns the store's initial regions, or `null` if they have not been created yet. Later changes are recorded in the
+   * Raft log.
+   */
   regions(): RegionMeta[] | null;
   saveRegions(regions: readonly RegionMeta[]): void;
   addresses(): AddressBook;
   saveAddresses(book: AddressBook): void;
 }
 
-/** The files of one data directory; it is created with the first of them. */
+/** Returns accessors for the files of one data directory. The directory is created on the first write. */
 export function storeFiles(dataDir: string): StoreFiles {
   const file = (name: string) => join(dataDir, name);
   return {

@@ -2,39 +2,42 @@ import type { Message } from '../raft/messages.js';
 import type { NodeId } from '../raft/types.js';
 import type { ClientRequest } from './client-protocol.js';
 
-/** "Do I still belong to the region?" From a peer that is in no configuration it knows, or hears no leader. */
+/**
+ * Asks whether the sender is still a member of the region. Sent by a peer that is not in its own configuration or has
+ * no leader.
+ */
 export interface MemberQuestion {
   readonly type: 'am-i-member';
   readonly from: NodeId;
   readonly to: NodeId;
 }
 
-/** The leader's word to a peer that was removed: nobody needs its vote or its answers any more. */
+/** The leader's notice to a removed peer that its vote and responses are no longer needed. */
 export interface Dismissal {
   readonly type: 'dismissed';
   readonly from: NodeId;
   readonly to: NodeId;
 }
 
-/** What peers of a region say to each other. */
+/** A message between the peers of a region. */
 export type PeerMessage = Message | MemberQuestion | Dismissal;
 
-/** One message on its way. */
+/** A peer message with its envelope. */
 export interface Letter {
   readonly regionId: number;
-  /** Epoch of the configuration that was in force at the sender: a leader writes only to members of it. */
+  /** The `conf_ver` in effect at the sender. A leader sends only to members of that configuration. */
   readonly confVer: number;
   readonly message: PeerMessage;
 }
 
-/** Letters of many regions, from one store to another, in one frame. */
+/** A frame that batches the messages of many regions from one store to another. */
 export interface RaftFrame {
   readonly kind: 'raft';
   readonly fromStore: number;
   readonly letters: readonly Letter[];
 }
 
-/** A store's network inspection; answered at once with the same `seq`. */
+/** A network probe from another store, answered immediately with the same `seq`. */
 export interface PingFrame {
   readonly kind: 'ping';
   readonly seq: number;
@@ -45,10 +48,10 @@ export interface PongFrame {
   readonly seq: number;
 }
 
-/** Everything that comes in at a store's port. */
+/** Any frame received on a store's port. */
 export type IncomingFrame = RaftFrame | PingFrame | ClientRequest;
 
-/** Is this JSON a frame for a store? A stranger's is not, and its connection is cut. */
+/** Checks whether a JSON value is a valid frame for a store. The caller closes connections that send anything else. */
 export function isIncomingFrame(message: unknown): message is IncomingFrame {
   if (typeof message !== 'object' || message === null) return false;
   const frame = message as Record<string, unknown>;

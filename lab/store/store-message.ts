@@ -1,10 +1,10 @@
 import type { StoreArgs } from './args.js';
 import type { StoreMessage } from './pd-messages.js';
 
-/** Version that PD is told; of the TiKV whose behaviour was recorded. */
+/** Version reported to PD, which is the TiKV version whose behaviour was recorded. */
 export const STORE_VERSION = '8.5.8';
 
-/** As PD shall know this store; its id comes with joining. */
+/** Builds the store metadata to register with PD. The ID is added when the store joins. */
 export function storeMessage(args: StoreArgs, startedAt: Date): Omit<StoreMessage, 'id'> {
   return {
     address: args.address,

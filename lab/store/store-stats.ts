@@ -7,7 +7,7 @@ export interface StoreStatsSources {
   readonly sendingSnapshots: number;
   readonly receivingSnapshots: number;
   readonly usedBytes: number;
-  /** Of the volume of its data; absent: it shares one with others. */
+  /** Free fraction of the store's data volume. Omitted if the volume is shared. */
   readonly freeShare?: number;
   readonly isBusy: boolean;
   readonly isStopping: boolean;
@@ -18,17 +18,20 @@ export interface StoreStatsSources {
 }
 
 /**
- * Size that a store claims, like TiKV's `raftstore.capacity`. PD's scores call less than 50 GiB free nearly full
- * whatever the capacity, so a smaller claim would make it move regions away.
+ * Capacity that a store reports, like TiKV's `raftstore.capacity`. PD treats less than 50 GiB free as nearly full
+ * regardless of capacity, so a smaller value would make it move regions away.
  */
 export const CAPACITY_BYTES = 100 * 1024 ** 3;
 
-/** What is free of the claimed size: as much of it as is free of the volume, where the data has one of its own. */
+/**
+ * Returns the free part of the reported capacity. On a dedicated volume, the capacity is scaled by that volume's free
+ * fraction.
+ */
 export function availableBytes(usedBytes: number, freeShare = 1): number {
   return Math.max(0, Math.floor(freeShare * CAPACITY_BYTES) - usedBytes);
 }
 
-/** The body of a store heartbeat. Flow rates are left at 0: nothing schedules by them here. */
+/** Builds the body of a store heartbeat. Traffic rates stay at 0, because no lab scheduler uses them. */
 export function storeStats(from: StoreStatsSources): StoreStatsMessage {
   const nowSeconds = seconds(from.now);
   return {

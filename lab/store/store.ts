@@ -34,21 +34,24 @@ export interface StoreOptions {
   readonly args: StoreArgs;
   readonly clock: Clock;
   readonly log: Log;
-  /** Must end the process: the disk failed, or PD refuses this store. */
+  /** Called when the disk fails or PD rejects this store. It must terminate the process. */
   readonly onFatal: (error: Error) => void;
 }
 
 /** A running store. */
 export interface Store {
-  /** Tells PD that this store is to stop, and waits until its leaders are moved away, or nobody seems to do that. */
+  /**
+   * Notifies PD that this store is stopping, and waits until its leaders are evicted or eviction appears not to be
+   * happening.
+   */
   drain(): Promise<void>;
-  /** Stops quickly and cleanly; what was acknowledged is on disk already. */
+  /** Stops quickly and cleanly. Acknowledged writes are already on disk. */
   close(): Promise<void>;
 }
 
 /**
- * Starts a store: its regions if it has any, its ports, its way to PD. A restarted store brings its regions back from
- * disk and needs nobody for that; a new one first joins PD and waits until all seed stores did.
+ * Starts a store, including any existing regions, its ports and its connection to PD. A restarted store restores its
+ * regions from disk without needing PD. A new store first joins PD and waits until all seed stores have joined.
  */
 export async function startStore(options: StoreOptions): Promise<Store> {
   const store = new RunningStore(options, await openStorage({ dir: storeFiles(options.args.dataDir).raftDir }));
@@ -65,7 +68,7 @@ class RunningStore implements Store {
   readonly #pdTimes: PdTimes;
   readonly #link: PdLink;
   readonly #addresses: Addresses;
-  /** This data directory held regions when the process started. */
+  /** True if the data directory already contained regions when the process started. */
   readonly #isRestart: boolean;
   #isStopping = false;
   #engine: Engine | null = null;
@@ -203,7 +206,10 @@ class RunningStore implements Store {
     log.info('node.rs', 'regions created', { store_id: storeId, regions: regions.length });
   }
 
-  /** Not before every seed store has its id, so that those stay small; and before PD can want a new peer. */
+  /**
+   * Advances PD's ID allocator past the seed IDs. This must run after every seed store has its ID, so that store IDs
+   * stay small, and before PD can add a peer.
+   */
   #passSeedIds(): Promise<void> {
     const { regions } = this.#options.args;
     return passIds({ link: this.#link, retryMs: this.#pdTimes.retryMs }, lastSeedId(regions));
@@ -244,7 +250,7 @@ class RunningStore implements Store {
       receivingSnapshots: this.#engine?.raft.waiting ?? 0,
       usedBytes: directoryBytes(this.#files.raftDir),
       freeShare: this.#freeShare(),
-      // A restarted TiKV calls itself busy in its first two heartbeats.
+      // A restarted TiKV reports itself as busy in its first two heartbeats.
       isBusy: this.#isRestart && this.#upMs() < 2.5 * intervalMs,
       isStopping: this.#isStopping,
       slowScore: this.#engine?.inspector.slowScore() ?? 1,

@@ -2,17 +2,19 @@ import type { PdLink } from './pd-link.js';
 import type { RegionPeer } from './region-peer.js';
 
 /**
- * Asks PD about a peer that nobody leads, most often one whose store was away while the region went on without it.
+ * Asks PD whether a leaderless peer has been removed. This usually happens when its store was down while the region
+ * changed.
  *
- * @returns true if PD knows the region by a newer configuration, and without this peer. An unreachable PD, or one that
- *   does not know the region, proves nothing
+ * @returns `true` if PD has a newer configuration of the region without this peer. `false` otherwise, including if PD
+ *   is unreachable or does not know the region.
  */
 export async function isOutlived(region: RegionPeer, link: Pick<PdLink, 'call'>): Promise<boolean> {
   const { regionId, peerId, since } = region;
   const reply = await link.call('GetRegionByID', { region_id: regionId }).catch(() => null);
   const known = reply?.region ?? null;
   if (known === null) return false;
-  // Not the epoch that the peer knows: one that waits for its data knows none, and PD may not have heard of it yet.
+  // Compare with `since`, not the peer's own epoch. A peer waiting for its data has no epoch, and PD may not know about
+  // it yet.
   const isNewer = Number(known.region_epoch?.conf_ver ?? 0) > since;
   return isNewer && !known.peers.some(({ id }) => Number(id) === peerId);
 }

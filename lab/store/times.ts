@@ -1,34 +1,35 @@
 import type { ClusterTimes } from '../../subjects/tikv/profiles.js';
 
-/** How a store treats its link to PD, in ms. */
+/** Timeouts and retry delays of a store's connection to PD, in milliseconds. */
 export interface PdTimes {
   readonly unaryMs: number;
   readonly keepAliveMs: number;
   readonly keepAliveTimeoutMs: number;
-  /** Wait before looking for the leader again, growing by itself up to the maximum. */
+  /** Delay before retrying leader discovery. It grows linearly up to the maximum. */
   readonly retryMs: number;
   readonly retryMaxMs: number;
 }
 
-/** How a store looks at the network between itself and the others. */
+/** Timings of the network probes between a store and the other stores. */
 export interface ProbeTimes {
-  /** Distance of two rounds, each with one probe of every other store. */
+  /** Interval between rounds. Each round probes every other store once. */
   readonly everyMs: number;
-  /** A round is slow when this many probes before it are unanswered. */
+  /** A round counts as slow if at least this many earlier probes are unanswered. */
   readonly slowFrom: number;
-  /** From the worst score to the best one without a slow round. */
+  /** Time for the score to fall from worst to best if no round is slow. */
   readonly recoveryMs: number;
 }
 
 /**
- * A busy machine takes its time whatever the profile. Who gives up too early makes it busier by looking for PD's leader
- * again, or tells tales of a store that only waited for its turn.
+ * Minimum timeouts for every profile, because delays on a busy machine do not scale with the profile. Shorter timeouts
+ * would add load by triggering PD leader discovery, or report a store as slow when it was only waiting for CPU.
  */
 const LEAST = { unaryMs: 2_000, keepAliveTimeoutMs: 1_500, slowProbeMs: 500 } as const;
 
 /**
- * TiKV's times around PD in the proportion of the profile: 3 s for a call, keep-alive 10 s and 3 s, 1 to 3 s between two
- * looks for the leader. A real PD cuts clients that ping faster than every 5 s, so `fast` is for the stand-in only.
+ * Returns TiKV's PD timings, scaled to the profile. The base values are 3 s per call, a keep-alive every 10 s with a 3
+ * s timeout, and 1 to 3 s between leader discovery attempts. A real PD disconnects clients that ping more often than
+ * every 5 s, so `fast` works only with the simulator.
  */
 export function pdTimes({ storeHeartbeatMs }: ClusterTimes): PdTimes {
   const tenth = storeHeartbeatMs / 10;
@@ -41,7 +42,10 @@ export function pdTimes({ storeHeartbeatMs }: ClusterTimes): PdTimes {
   };
 }
 
-/** TiKV probes each second, calls a probe slow after one, and forgets in ten minutes; in the proportion of the profile. */
+/**
+ * Returns TiKV's probe timings, scaled to the profile. TiKV probes every second, counts a probe as slow after one
+ * second, and recovers in ten minutes.
+ */
 export function probeTimes({ raftTickMs }: Pick<ClusterTimes, 'raftTickMs'>): ProbeTimes {
   return { everyMs: raftTickMs, slowFrom: Math.ceil(LEAST.slowProbeMs / raftTickMs), recoveryMs: 600 * raftTickMs };
 }

@@ -5,27 +5,27 @@ import type { Letter, PeerMessage, PongFrame, RaftFrame } from './store-frames.j
 
 export interface TransportOptions {
   readonly storeId: number;
-  /** Where a store listens now, as far as known. */
+  /** Returns the last known address of a store. */
   readonly addressOf: (storeId: number) => string | undefined;
-  /** The store could not be reached for a while, or was never heard of: PD may know where it is. */
+  /** Called when a store has been unreachable for a while or has no known address. PD may know its current one. */
   readonly onStaleAddress: (storeId: number) => void;
-  /** Messages for the store were lost. */
+  /** Called when messages to a store are lost. */
   readonly onUnreachable: (storeId: number) => void;
-  /** The connection to the store broke, or could not be made. */
+  /** Called when the connection to a store breaks or cannot be established. */
   readonly onDown: (storeId: number) => void;
   readonly onPong: (storeId: number, seq: number) => void;
-  /** Wait between two attempts to connect. */
+  /** Delay between connection attempts. */
   readonly retryMs: number;
   readonly log: Log;
   readonly metrics: StoreMetrics;
 }
 
-/** What the network inspection needs to know of a link: nothing listening is not the same as not answering. */
+/** Link state for network probing, which must distinguish a refused connection from an unresponsive store. */
 export type LinkState = 'up' | 'refused' | 'down';
 
-/** This store's outgoing side: one connection to each other store, for Raft messages and pings. */
+/** This store's outgoing connections, one per other store, for Raft messages and pings. */
 export interface Transport {
-  /** Messages of one round are collected until `flush`, which sends one frame to each store. */
+  /** Buffers a message until `flush`, which sends one frame to each store. */
   send(storeId: number, letter: Letter): void;
   flush(): void;
   ping(storeId: number, seq: number): void;
@@ -40,10 +40,13 @@ interface Neighbour {
   lastReason: DownReason | null;
 }
 
-/** Failures in a row after which PD is asked for the address again. */
+/** Number of consecutive failures after which the address is fetched from PD again. */
 const STALE_AFTER = 5;
 
-/** Connects to a store with the first message for it, and keeps trying for as long as the address stands. */
+/**
+ * Creates a transport that connects to a store on the first message for it, and keeps reconnecting until its address
+ * changes.
+ */
 export function createTransport(options: TransportOptions): Transport {
   const { log, metrics } = options;
   const neighbours = new Map<number, Neighbour>();

@@ -1,11 +1,11 @@
 import type { RegionError } from './client-protocol.js';
 
-/** Outcome of one request to a region; `null` of a write means done. */
+/** Result of one request to a region. A successful write has the value `null`. */
 export type RegionResult<T> =
   | { readonly ok: true; readonly value: T }
   | { readonly ok: false; readonly error: LocalError };
 
-/** As {@link RegionError}, with the leader's peer id instead of an address, which a region does not know. */
+/** Like {@link RegionError}, but with the leader's peer ID instead of its address, which a region does not know. */
 export type LocalError =
   | Exclude<RegionError, { kind: 'NotLeader' }>
   | { readonly kind: 'NotLeader'; readonly leaderPeer: number | null };
@@ -21,25 +21,25 @@ interface WaitingRead {
   readonly done: (result: RegionResult<string | null>) => void;
 }
 
-/** Requests to one region that wait for its log. */
+/** Requests to one region that are waiting for log entries to be applied. */
 export interface Waiting {
-  /** Writes under way. */
+  /** Number of in-flight writes. */
   readonly writes: number;
-  /** Waits for the entry at `index`, which must be of `term`. */
+  /** Waits until the entry at `index` is applied. The write succeeds only if that entry has the given `term`. */
   write(at: { readonly index: number; readonly term: number }): Promise<RegionResult<null>>;
-  /** Waits until `index` is applied. */
+  /** Waits until `index` is applied, and then reads the key. */
   read(at: { readonly index: number; readonly key: string }): Promise<RegionResult<string | null>>;
-  /** The entry is applied. */
+  /** Completes the write that was waiting for this applied entry. */
   applied(entry: { readonly index: number; readonly term: number }): void;
-  /** Everything up to `index` is applied. */
+  /** Completes the reads that were waiting for indexes up to `index`, which must be applied. */
   serveReads(index: number, get: (key: string) => string | null): void;
-  /** Leadership is gone: what becomes of the waiting writes is unknown here. */
+  /** Fails all pending requests after leadership is lost. The outcome of the pending writes is unknown. */
   drop(): void;
 }
 
 const STALE = { ok: false, error: { kind: 'StaleCommand' } } as const;
 
-/** Starts empty. */
+/** Creates an empty set of pending requests. */
 export function createWaiting(): Waiting {
   const writes = new Map<number, WaitingWrite>();
   let reads: WaitingRead[] = [];

@@ -9,9 +9,10 @@ import { binaryOf } from './tool.mjs';
 const ROOMS = ['src', 'workflows', 'activities', 'subjects', 'lab', 'chaos', 'app', 'bench', 'tests'];
 
 /**
- * The arrows of .dependency-cruiser.cjs hold, and every TypeScript file was analysed. The second half matters: with a compiler
- * that it does not know, dependency-cruiser finds no modules and reports no violations. No arrow shows a service that is known by
- * its name, so that is looked for in the text.
+ * Checks the import rules in .dependency-cruiser.cjs, and that every TypeScript file was analysed. The second check is
+ * needed because dependency-cruiser finds no modules, and so no violations, with an unsupported compiler.
+ *
+ * Also searches the core's source text for service names, which import rules cannot detect.
  */
 export async function checkBoundaries({ root }) {
   const rooms = ROOMS.filter((room) => existsSync(join(root, room)));

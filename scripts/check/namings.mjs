@@ -1,13 +1,18 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 
-/** The rule that the core knows no service by its name; .dependency-cruiser.cjs has its half for imports. */
+/**
+ * Name of the rule that core code must not refer to a specific service. .dependency-cruiser.cjs enforces the same rule
+ * for imports.
+ */
 const NAMING = 'core-names-no-service';
 
-/** Code that is the same for every service. */
+/** Paths of the code that is shared by all services. */
 const CORE = /^(src|workflows|activities|app)\/|^chaos\/(?!labs\.ts$)[^/]+$/;
 
-/** Lines of the core that decide by the name of a service (`'tikv'`) or name what is one's own (`TIKV`, `TikvPicture`). */
+/**
+ * Finds lines in core code that use a service name as a string (`'tikv'`) or in an identifier (`TIKV`, `TikvPicture`).
+ */
 export function namings(root, files) {
   const services = servicesOf(join(root, 'subjects'));
   if (services.length === 0) return [];

@@ -2,7 +2,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { run } from '../setup/run.mjs';
 
-/** A check that runs the program `name` of an installed package with `args`, in the root of the checkout. Passes if it exits 0. */
+/**
+ * Creates a check that runs the binary `name` of an installed package with `args`, in the checkout root. The check
+ * passes if the exit code is 0.
+ */
 export function tool(packageName, name, args) {
   return async ({ root }) => {
     const { code, output } = await run(process.execPath, [binaryOf(root, packageName, name), ...args], { cwd: root });
@@ -10,7 +13,7 @@ export function tool(packageName, name, args) {
   };
 }
 
-/** Where a package keeps one of its programs. Run with Node directly: `npx` costs half a second each time. */
+/** Returns the path of a package's binary, to run directly with Node. `npx` would add half a second per call. */
 export function binaryOf(root, packageName, name) {
   const folder = join(root, 'node_modules', packageName);
   const { bin } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));

@@ -5,8 +5,10 @@ import { run } from './run.mjs';
 import { filesBelow, hashOf, readStamp } from './stamp.mjs';
 
 /**
- * Compiles the sources into dist/ and bundles the workflows, unless dist/.built holds the hash of these very sources.
- * Throws MEDIC_SETUP_BUILD. Files that are not TypeScript (.proto, Markdown, YAML) are not copied: code reads them from the package root.
+ * Compiles the sources into dist/ and bundles the workflows, unless dist/.built already contains the hash of the
+ * current sources. Throws MEDIC_SETUP_BUILD on failure.
+ *
+ * Non-TypeScript files (.proto, Markdown, YAML) are not copied, because the code reads them from the package root.
  */
 export async function requireBuild({ root, env, tell }) {
   const stamp = join(root, 'dist', '.built');
@@ -44,14 +46,14 @@ function sourcesOf(root) {
     .filter((file) => !left.some((folder) => file.startsWith(folder)));
 }
 
-// The bundle depends on the packages too: another Temporal SDK makes another bundle.
+// The lock file is included because a different Temporal SDK version produces a different bundle.
 function settingsOf(root) {
   return ['tsconfig.json', 'tsconfig.build.json', 'package-lock.json', join('scripts', 'bundle.mjs')]
     .map((name) => join(root, name))
     .filter(existsSync);
 }
 
-// tsc never removes the output of a source that is gone; a stale module would still be found by an import.
+// tsc never deletes the output of a removed source file, and imports would still resolve to the stale module.
 function removeOrphans(root, sources) {
   const dist = join(root, 'dist');
   const expected = new Set(sources.map((file) => relative(root, file).replace(/\.ts$/, '')));

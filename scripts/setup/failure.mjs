@@ -1,4 +1,7 @@
-/** What may go wrong in setup, each with the step that helps. Kept apart from src/domain/errors.ts: setup runs before anything is built. */
+/**
+ * Setup error codes, each with its suggested fix. They are separate from src/domain/errors.ts because setup runs before
+ * anything is built.
+ */
 export const FAILURES = {
   MEDIC_SETUP_NODE: 'Install the current LTS release of Node and run this again.',
   MEDIC_SETUP_USAGE: 'Usage: node scripts/setup.mjs [--offline].',
@@ -10,7 +13,10 @@ export const FAILURES = {
     'Set TEMPORAL_CLI_PATH to a Temporal CLI binary, or put `temporal` on PATH, and run this again.',
 };
 
-/** One line: the code, what is wrong, what to do next. `code` is a key of {@link FAILURES}. */
+/**
+ * A setup error whose one-line message contains the code, the problem and the next step. `code` is a key of {@link
+ * FAILURES}.
+ */
 export class SetupFailure extends Error {
   constructor(code, problem, next) {
     super(`${code}  ${problem} ${next || FAILURES[code]}`);

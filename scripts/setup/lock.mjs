@@ -5,8 +5,8 @@ const POLL_MS = 200;
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 
 /**
- * Runs `work` while no other setup of this checkout runs: two that build at once would mix their outputs. A dead owner's lock is
- * taken over. A signal ends this process as ever, after the lock is gone.
+ * Runs `work` under this checkout's setup lock, because concurrent builds would mix their outputs. A lock whose owner
+ * has died is taken over. On a signal, the lock is released and the process then terminates as usual.
  */
 export async function withSetupLock({ root, tell }, work) {
   const file = join(root, '.cache', 'setup.lock');
@@ -18,7 +18,7 @@ export async function withSetupLock({ root, tell }, work) {
     release();
     process.kill(process.pid, signal);
   };
-  // Before the lock is taken: a signal right after it must find them.
+  // Install the handlers before taking the lock, in case a signal arrives immediately afterwards.
   for (const signal of SIGNALS) process.once(signal, endBy);
   try {
     for (let told = false; !take(file); told = true) {
@@ -44,7 +44,7 @@ function take(file) {
   }
 }
 
-// An empty file belongs to an owner between creating and writing it.
+// An empty file is not stale, because its owner has created it but not yet written to it.
 function isStale(file) {
   const text = contentOf(file);
   return text !== '' && identityOf(ownerOf(file)) !== text;
@@ -62,7 +62,10 @@ function contentOf(file) {
   }
 }
 
-/** Pid and, on Linux, its start time, because pids are used again; undefined when no such process lives. */
+/**
+ * Identifies a process by its PID and, on Linux, its start time, because PIDs are reused. Returns `undefined` if the
+ * process does not exist.
+ */
 function identityOf(pid) {
   try {
     process.kill(pid, 0);
@@ -72,7 +75,7 @@ function identityOf(pid) {
   return `${pid} ${startTimeOf(pid)}`;
 }
 
-// Field 22 of /proc/PID/stat; the second field is the name in parentheses and may hold spaces.
+// The start time is field 22 of /proc/PID/stat. Field 2 is the name in parentheses and may contain spaces.
 function startTimeOf(pid) {
   const stat = contentOf(`/proc/${pid}/stat`);
   return stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19] ?? '';

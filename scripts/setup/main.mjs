@@ -11,8 +11,8 @@ import { requireWritable } from './writable.mjs';
 const ROOT = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 
 /**
- * Runs the steps in order and ends with one line that sums up. On a failure prints its line, sets the exit code (2 for a wrong
- * option, 1 for anything else) and resolves to false.
+ * Runs the setup steps in order and prints a one-line summary. On failure, prints the error, sets the exit code (2 for
+ * an invalid option, otherwise 1) and resolves to `false`.
  */
 export async function main(args, { root = ROOT, env = process.env, tell = createTeller() } = {}) {
   try {

@@ -1,9 +1,12 @@
 import { SetupFailure } from './failure.mjs';
 
-/** What the checks and `require()` of an ES module run on; the same as `engines` in package.json. */
+/** Node versions that support the checks and `require()` of an ES module. Must match `engines` in package.json. */
 export const NODE_RANGE = '^20.19 || ^22.13 || >=24';
 
-/** Throws MEDIC_SETUP_NODE for a Node outside {@link NODE_RANGE}. Must itself run on any Node with modules (12.20). */
+/**
+ * Throws MEDIC_SETUP_NODE if the Node version is outside {@link NODE_RANGE}. This code must run on any Node with ES
+ * module support (12.20).
+ */
 export function requireNode(version) {
   if (NODE_RANGE.split(' || ').some((part) => isWithin(version, part))) return;
   throw new SetupFailure(
@@ -12,13 +15,16 @@ export function requireNode(version) {
   );
 }
 
-/** `^20.19` allows later releases of Node 20 only, `>=24` all later ones. */
+/**
+ * Checks a version against one part of the range. `^20.19` allows only later Node 20 releases, and `>=24` allows all
+ * later versions.
+ */
 function isWithin(version, part) {
   const floor = part.replace(/^\D+/, '');
   return atLeast(version, floor) && (part.startsWith('>=') || parseInt(version, 10) === parseInt(floor, 10));
 }
 
-/** Compares dotted versions by number: `1.10.0` is at least `1.9.1`. Missing parts count as 0. */
+/** Compares dotted versions numerically, so `1.10.0` is at least `1.9.1`. Missing parts count as 0. */
 export function atLeast(version, floor) {
   const have = version.split('.').map(Number);
   const want = floor.split('.').map(Number);

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { SetupFailure } from './failure.mjs';
 import { run } from './run.mjs';
 
-/** Makes node_modules what package-lock.json says; `npm ci` only if it is not so yet. Throws MEDIC_SETUP_PACKAGES. */
+/** Runs `npm ci` unless node_modules already matches package-lock.json. Throws MEDIC_SETUP_PACKAGES on failure. */
 export async function requirePackages({ root, env, offline, tell }) {
   if (packagesAgree(root)) return;
   const startedMs = performance.now();
@@ -18,14 +18,14 @@ export async function requirePackages({ root, env, offline, tell }) {
   tell.step('packages installed', performance.now() - startedMs);
 }
 
-// Checks and tests are development packages, so NODE_ENV=production must not leave them out. No package needs its install script.
+// Checks and tests need dev dependencies, even with NODE_ENV=production. No package needs its install script.
 function npmArguments(offline) {
   return ['ci', '--include=dev', '--ignore-scripts', '--no-audit', '--no-fund', ...(offline ? ['--offline'] : [])];
 }
 
 /**
- * Does node_modules hold every package of the lock file, at its version and hash? Asks the lock file that npm leaves inside
- * node_modules when an install is complete; optional packages of other platforms are not in it.
+ * Checks whether node_modules contains every locked package with the right version and hash. Reads the lock file that
+ * npm writes inside node_modules after a complete install. That file omits optional packages for other platforms.
  */
 export function packagesAgree(root) {
   const locked = packagesOf(join(root, 'package-lock.json'));

@@ -2,15 +2,19 @@ import { spawn } from 'node:child_process';
 
 const TAIL_BYTES = 64 * 1024;
 
-// Becomes the program, beside a reader of pipe 3 that ends the whole group when the other end closes. Nothing is ever written to it.
+// Execs the program alongside a watchdog that reads file descriptor 3 and kills the process group when the other end
+// closes. Nothing is ever written to that pipe.
 const ON_A_LEASH = '(read -r _; kill -KILL 0) <&3 >/dev/null 2>&1 & exec "$@" 3<&-';
 
 /**
- * Runs a program in its own process group and collects what it prints. The group ends with the program, and with this process,
- * however that ends. Never throws: a program that cannot be started has `code` 127, one that took longer than `timeoutMs`
- * (default: no limit) or that `signal` aborted has `code` null.
+ * Runs a program in its own process group and collects its output. The group is killed when the program exits, or when
+ * this process ends for any reason.
  *
- * @returns {Promise<{code: number | null, output: string}>} `output` holds the last 64 KiB of both streams
+ * Never throws. `code` is 127 if the program cannot be started, and `null` if it exceeds `timeoutMs` (no limit by
+ * default) or is aborted by `signal`.
+ *
+ * @returns {Promise<{code: number | null, output: string}>} `output` contains the last 64 KiB of stdout and stderr
+ *   combined.
  */
 export function run(command, args, { cwd = process.cwd(), env = process.env, timeoutMs = 0, signal } = {}) {
   return new Promise((resolve) => {

@@ -1,10 +1,11 @@
 import { requireNode } from './node-version.mjs';
 
 /**
- * Makes this checkout ready in this very process and resolves to whether it is; if not, says why and sets the exit code.
+ * Sets up this checkout in the current process, and resolves to `true` on success. On failure, prints the reason and
+ * sets the exit code.
  *
- * This file and what it imports at once use nothing that an old Node lacks, so that an old Node gets one line to read instead of
- * a syntax error; the steps are loaded after the check.
+ * This file and its static imports must work on old Node versions, so that those print a one-line message instead of a
+ * syntax error. The setup steps are loaded after the version check.
  */
 export async function setUp(args) {
   try {

@@ -2,7 +2,10 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 
-/** All files below `folder` (absolute paths, sorted) whose name passes `keep`; none if the folder does not exist. */
+/**
+ * Returns the sorted absolute paths of all files under `folder` whose name passes `keep`. Returns an empty list if the
+ * folder does not exist.
+ */
 export function filesBelow(folder, keep = () => true) {
   if (!existsSync(folder)) return [];
   return readdirSync(folder, { recursive: true, withFileTypes: true })
@@ -11,7 +14,7 @@ export function filesBelow(folder, keep = () => true) {
     .sort();
 }
 
-/** A hash over names and bytes of `files`, the same wherever `root` lies. */
+/** Hashes the names and contents of `files`. The result does not depend on the location of `root`. */
 export function hashOf(root, files) {
   const hash = createHash('sha256');
   for (const file of files) {
@@ -21,7 +24,7 @@ export function hashOf(root, files) {
   return hash.digest('hex');
 }
 
-/** What a stamp file says, or undefined without one. */
+/** Returns the contents of a stamp file, or `undefined` if it does not exist. */
 export function readStamp(file) {
   return existsSync(file) ? readFileSync(file, 'utf8') : undefined;
 }

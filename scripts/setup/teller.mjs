@@ -1,8 +1,11 @@
 const WIDTH = 80;
 
-/** Says what setup does, one line each, durations at the right edge: `setup   build ok            3.1 s`. */
+/**
+ * Creates the setup progress logger. It prints one line per step, with the duration right-aligned, such as `setup build
+ * ok 3.1 s`.
+ */
 export function createTeller({ out = process.stdout, err = process.stderr } = {}) {
-  // In a pipe every line is dated, as the demo's lines behind it are.
+  // When output is piped, add a timestamp to every line, matching the demo output that follows.
   const say = (line) => out.write(`${out.isTTY ? '' : `${new Date().toISOString()} `}${line}\n`);
   return {
     step: (text, durationMs) => say(row('setup', text, durationMs)),
@@ -12,7 +15,7 @@ export function createTeller({ out = process.stdout, err = process.stderr } = {}
   };
 }
 
-/** One line of at least 80 columns when it has a duration; the label takes 8. */
+/** Formats one line with an 8-column label. A line with a duration is padded to at least 80 columns. */
 export function row(label, text, durationMs) {
   const line = `${label.padEnd(7)} ${text}`;
   if (durationMs === undefined) return line;

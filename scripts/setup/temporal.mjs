@@ -2,7 +2,10 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { SetupFailure } from './failure.mjs';
 
-/** Finds or fetches a Temporal CLI as the built product does, and writes down which, so that this checkout goes on with it. */
+/**
+ * Finds or downloads a Temporal CLI using the built product's own logic, and records the choice so that this checkout
+ * keeps using it.
+ */
 export async function requireTemporal({ root, env, offline, tell }) {
   const provide = join(root, 'dist', 'app', 'instance', 'temporal-cli', 'provide.js');
   const { setUpTemporalCli } = await import(pathToFileURL(provide).href);

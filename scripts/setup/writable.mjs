@@ -2,7 +2,10 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { SetupFailure } from './failure.mjs';
 
-/** Throws MEDIC_SETUP_NOT_WRITABLE unless files can be made in the checkout. Tries it: permission bits alone do not tell (read-only mounts, full disks). */
+/**
+ * Throws MEDIC_SETUP_NOT_WRITABLE unless files can be created in the checkout. Writes a test file, because permission
+ * bits do not reveal read-only mounts or full disks.
+ */
 export function requireWritable(root) {
   for (const folder of [root, join(root, '.cache')]) {
     const probe = join(folder, `.write-probe-${process.pid}`);

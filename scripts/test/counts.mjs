@@ -1,6 +1,6 @@
 /**
- * Counts of one jest run. A test file that could not be loaded has no tests of its own, so it counts as one failure; so does a
- * run that left no report.
+ * Returns the test counts of one jest run. A test file that fails to load counts as one failure, and so does a run that
+ * produces no report.
  */
 export function countTests(report) {
   if (!report) return { passed: 0, failed: 1, skipped: 0 };
@@ -11,17 +11,17 @@ export function countTests(report) {
   };
 }
 
-/** The last line of a run, which tools read. */
+/** Formats the last line of a run, which other tools parse. */
 export function countsLine({ passed, failed, skipped }) {
   return `${passed} passed, ${failed} failed, ${skipped} skipped`;
 }
 
-/** Something passed and nothing failed. */
+/** Checks that at least one test passed and none failed. */
 export function isGreen({ passed, failed }) {
   return passed > 0 && failed === 0;
 }
 
-/** The counts of several runs as one. */
+/** Adds up the counts of several runs. */
 export function sumOf(all) {
   const add = (name) => all.reduce((sum, counts) => sum + counts[name], 0);
   return { passed: add('passed'), failed: add('failed'), skipped: add('skipped') };

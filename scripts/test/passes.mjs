@@ -1,8 +1,8 @@
 import { constants } from 'node:os';
 
 /**
- * Tests that run a whole lab or a whole Medic. They keep real time tables (an election every half second), so they run
- * one after the other, and what runs beside them comes after them in all things.
+ * Tests that run a whole lab or a whole Medic. They depend on real timings (an election every half second), so they run
+ * serially and have priority over everything that runs alongside them.
  */
 const LIVE = [
   'tests/e2e/',
@@ -19,8 +19,8 @@ const LIVE = [
 ];
 
 /**
- * Tests that wait for servers and processes: while they wait, others compute. None that says how fast something is, or depends on it:
- * that is for full priority.
+ * Tests that mostly wait for servers and processes, leaving the CPU to others. Tests that measure or depend on speed
+ * must not be listed here, because they need normal priority.
  */
 const WAITING = [
   'tests/activities/',
@@ -30,7 +30,7 @@ const WAITING = [
   'tests/app/(?!replay/whatif/|instance/process/|eval/|cli/)',
 ];
 
-/** Tests that do nothing but compute: they take what all others leave. */
+/** CPU-bound tests, which run at the lowest priority. */
 const COMPUTING = [
   'tests/bench/',
   'tests/(src/(config|domain|evidence|policy|reasoner)|app/replay/whatif)/',
@@ -38,16 +38,16 @@ const COMPUTING = [
   'lab/tests/(?!labd/|store/|pd/processes|real-pd/|machines/)',
 ];
 
-/** What runs on leftovers may take its time. */
+/** A longer timeout for tests that run at reduced priority. */
 const BESIDE_TIMEOUT_MS = '180000';
 
 const { PRIORITY_BELOW_NORMAL, PRIORITY_LOW } = constants.priority;
 
 /**
- * The runs of jest; with arguments of a person there is one, exactly as asked.
+ * Plans the jest runs. If the user passes arguments, there is a single run with exactly those arguments.
  *
- * @returns `args`: jest's arguments of the runs that follow one another; `besides`: those that start with the first of them, at a
- *   lower priority (`nice`), and may last longer
+ * @returns `runs` contains the jest arguments of the sequential runs. `besides` contains the background runs, which
+ *   start with the first run, have a lower priority (`nice`), and may finish later.
  */
 export function passesFor(asked) {
   if (asked.length > 0) return { runs: [asked], besides: [] };

@@ -1,6 +1,6 @@
 /**
- * Runs jest and ends with `N passed, N failed, N skipped` alone on the last line, computed from jest's JSON.
- * Arguments go to jest. No test run at all is a failure.
+ * Runs jest and prints `N passed, N failed, N skipped` as the last line, computed from jest's JSON report. Arguments
+ * are passed to jest. Running no tests counts as a failure.
  */
 import { spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -12,7 +12,7 @@ import { binaryOf } from '../check/tool.mjs';
 import { countsLine, countTests, isGreen, sumOf } from './counts.mjs';
 import { passesFor } from './passes.mjs';
 
-/** How many times as long tests at a low priority wait for something (`tests/support/until.ts`). */
+/** Timeout multiplier for waits in low-priority tests (`tests/support/until.ts`). */
 const PATIENCE = '5';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
@@ -20,7 +20,7 @@ const folder = mkdtempSync(join(tmpdir(), 'medic-test-'));
 
 let isStopped = false;
 const running = new Set();
-// Not once: npm hands on a Ctrl-C that the terminal has sent already.
+// Use `on` rather than `once`, because npm forwards a Ctrl-C that the terminal has already sent.
 for (const signal of ['SIGINT', 'SIGTERM'])
   process.on(signal, () => {
     isStopped = true;
@@ -37,12 +37,15 @@ const green = ended.every(({ exitCode, counts }) => exitCode === 0 && isGreen(co
 console.log(countsLine(sumOf(ended.map(({ counts }) => counts))));
 process.exitCode = green ? 0 : (ended.find(({ exitCode }) => exitCode !== 0)?.exitCode ?? 1);
 
-/** On a terminal it stays in the foreground, where it may ask and Ctrl-C reaches all that it started. */
+/**
+ * Runs jest. On a terminal it stays in the foreground, so that it can prompt and Ctrl-C reaches all of its child
+ * processes.
+ */
 function jest(args) {
   return start(args, { stdio: 'inherit', detached: !process.stdin.isTTY }).result;
 }
 
-/** At a low priority; its words come when it has ended, so that they do not get between the other's. */
+/** Runs jest at low priority. Its output is buffered until it ends, so that it does not interleave with other runs. */
 async function jestBeside({ args, nice }) {
   const env = { MEDIC_TEST_PATIENCE: PATIENCE };
   const { child, result } = start(args, { stdio: ['ignore', 'pipe', 'pipe'], detached: true, env });
@@ -54,8 +57,9 @@ async function jestBeside({ args, nice }) {
 }
 
 /**
- * Weighs a process less than others when all want a core: 10 is a tenth of them. A priority counts only within a session where Linux
- * groups processes by session (autogroup); there the session's does.
+ * Lowers a process's CPU priority. Under contention, a nice value of 10 gets about 10% of the normal share. Where Linux
+ * groups processes by session (autogroup), process priority applies only within the session, so the session's priority
+ * is set too.
  */
 function yieldToOthers(pid, nice) {
   setPriority(pid, nice);
@@ -66,17 +70,18 @@ function yieldToOthers(pid, nice) {
 function start(extra, options) {
   const file = join(mkdtempSync(join(folder, 'run-')), 'report.json');
   const args = [binaryOf(root, 'jest', 'jest'), '--json', '--outputFile', file, ...extra];
-  // jest runs ES modules in a VM context only with this flag; the warning about it would be on every screen.
+  // jest needs this flag to run ES modules in a VM context. The warning is disabled because it would appear in every
+  // run.
   const NODE_OPTIONS =
     `${process.env.NODE_OPTIONS ?? ''} --experimental-vm-modules --disable-warning=ExperimentalWarning`.trim();
   const env = { ...process.env, ...options.env, NODE_OPTIONS };
   const child = spawn(process.execPath, args, { ...options, cwd: root, env });
-  // A Temporal server does not end with the jest that started it, so its whole process group is told.
+  // A Temporal server does not exit with the jest process that started it, so signal the whole process group.
   const end = (signal) => {
     try {
       process.kill(options.detached ? -child.pid : child.pid, signal);
     } catch {
-      // It has just ended.
+      // The process has already exited.
     }
   };
   running.add(end);

@@ -12,7 +12,7 @@ import { jsonWithin, type Material } from './material.js';
 import { readPrometheus } from './series/prometheus.js';
 import { readTable } from './series/table.js';
 
-/** How each format is told, the surest first; triggers name them. */
+/** Format detectors, most reliable first. Triggers refer to these format names. */
 const FORMATS: readonly (readonly [format: string, (file: Material, json: unknown) => boolean])[] = [
   ['junit', ({ text }) => /^\s*</.test(text) && /<(?:\w+:)?testcase\b/i.test(text)],
   ['workflow-runs', (file, json) => json !== undefined && readWorkflowRuns(json, file.name) !== null],
@@ -33,7 +33,7 @@ function isSeries(text: string, json: unknown): boolean {
   return readPrometheus(json) !== null || (table !== null && 'series' in table);
 }
 
-/** The format of a file; `null`: none that an agent reads. */
+/** Detects the format of a file. Returns `null` if no agent can read it. */
 export function formatOf(file: Material): string | null {
   const json = jsonOf(file.text);
   return FORMATS.find(([, is]) => is(file, json))?.[0] ?? null;

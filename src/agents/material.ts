@@ -1,13 +1,13 @@
 import { jsonOf } from '../domain/text/json.js';
 
-/** One file or message that an agent is given, as text. */
+/** One input file or message for an agent, as text. */
 export interface Material {
-  /** With the folders below what was asked for: `101/TEST-cart.xml`. */
+  /** Path relative to the requested folder, such as `101/TEST-cart.xml`. */
   readonly name: string;
   readonly text: string;
 }
 
-/** The same of a text in which a program wrote warnings around its JSON, as one with both of its streams in one file has it. */
+/** Parses JSON that may be surrounded by warnings, as when a program's stdout and stderr go to the same file. */
 export function jsonWithin(text: string): unknown {
   const whole = jsonOf(text);
   if (whole !== undefined) return whole;
@@ -16,7 +16,10 @@ export function jsonWithin(text: string): unknown {
   return from < 0 || to < from ? undefined : jsonOf(text.slice(from, to + 2));
 }
 
-/** What is wrong with a text that was meant to be JSON; `null`: it is JSON, or was not meant to be. */
+/**
+ * Returns the parse error for text that looks like JSON, or `null` if the text is valid JSON or does not look like
+ * JSON.
+ */
 export function whyNoJson(text: string): string | null {
   if (!/^\s*[{[]/.test(text)) return null;
   try {
@@ -27,7 +30,7 @@ export function whyNoJson(text: string): string | null {
   }
 }
 
-/** As one text that can be read line by line, and made into the same again by {@link unpack}. */
+/** Serialises the input files into one text that can be read line by line. {@link unpack} reverses this. */
 export const pack = (material: readonly Material[]): string =>
   JSON.stringify(
     material.map(({ name, text }) => ({ name, lines: text.split('\n') })),

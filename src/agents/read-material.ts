@@ -5,7 +5,7 @@ import { decodeText } from '../config/decode-text.js';
 import { MedicError } from '../domain/errors.js';
 import type { Material } from './material.js';
 
-/** What was read, and why the rest was not. */
+/** The files that were read, and the reasons that others were skipped. */
 export interface ReadMaterial {
   readonly material: readonly Material[];
   readonly gaps: readonly string[];
@@ -14,13 +14,14 @@ export interface ReadMaterial {
 const MOST_FILES = 2_000;
 const MOST_MIB = 64;
 const MOST_BYTES = MOST_MIB * 1024 ** 2;
-/** Nobody means the packages of a project, or its history. */
+/** Folders to skip: a project's dependencies and its Git history are never the intended input. */
 const LEFT_OUT: ReadonlySet<string> = new Set(['node_modules', '.git']);
 
 /**
- * Reads files, folders with all below them, and standard input (`-`). Beyond 2,000 files or 64 MiB the rest is a gap.
+ * Reads files, folders (recursively) and standard input (`-`). Anything beyond 2,000 files or 64 MiB is reported as
+ * skipped.
  *
- * @throws MedicError `MEDIC_USAGE` for a path that is not there
+ * @throws MedicError `MEDIC_USAGE` if a path does not exist.
  */
 export async function readMaterial(paths: readonly string[]): Promise<ReadMaterial> {
   const files = (await Promise.all(paths.map(filesAt))).flat();

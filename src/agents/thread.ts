@@ -3,7 +3,7 @@ import { bounded } from '../domain/agents/agent-report.js';
 import { unpack } from './material.js';
 import { toolsOf } from './tools.js';
 
-/** What this thread is to examine; it answers with the report, and ends. */
+/** Input for the worker thread, which posts its report and exits. */
 export interface ThreadData {
   readonly agent: string;
   /** See `pack`. */

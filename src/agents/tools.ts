@@ -5,7 +5,7 @@ import { examineDependencies } from './dependency-triage/examine.js';
 import { examineDeploy } from './deploy-verification/examine.js';
 import type { Material } from './material.js';
 
-/** What an agent knows to do without a model: deterministic, free, and the ground that a model stands on. */
+/** An agent's analysis that needs no model. It is deterministic and free, and a model builds on its result. */
 export type Examine = (material: readonly Material[], options: ExamineOptions) => AgentReport;
 
 export interface ExamineOptions {
@@ -20,5 +20,5 @@ const TOOLS: Readonly<Record<string, Examine>> = {
   'dependency-triage': examineDependencies,
 };
 
-/** The tools of an agent; `undefined`: it works on services, in tickets. */
+/** Returns an agent's analysis function, or `undefined` if the agent works on services through tickets. */
 export const toolsOf = (agent: string): Examine | undefined => (Object.hasOwn(TOOLS, agent) ? TOOLS[agent] : undefined);

@@ -1,11 +1,11 @@
-/** An address without anything that would have to be a secret or a setting. */
+/** Checks for an HTTP(S) URL without a user name, query or fragment, which belong in secrets or settings. */
 export function isPlace(text: string): boolean {
   if (!URL.canParse(text)) return false;
   const { protocol, username, search, hash } = new URL(text);
   return /^https?:$/.test(protocol) && username === '' && search === '' && hash === '';
 }
 
-/** Nobody on the way reads what is sent there. */
+/** Checks whether traffic to a URL is safe from eavesdropping, meaning HTTPS or loopback. */
 export function isPrivate(text: string): boolean {
   if (!URL.canParse(text)) return true;
   const { protocol, hostname } = new URL(text);

@@ -34,18 +34,21 @@ const Head = z
   })
   .describe('an agent');
 
-/** `warnings`: names in its head that name nothing, a line each; absent: none. */
+/** `warnings` has one line per unknown name in the front matter, and is omitted if there are none. */
 export type LoadedAgent = Agent & { readonly warnings?: readonly string[] };
 
 const RUNBOOK = 'runbook.md';
 
-/** The file of an agent: `agents/NAME/runbook.md`, also where `agents/NAME.md` is asked for, as it was in 0.1. One that still lies there counts. */
+/**
+ * Resolves an agent's file. `agents/NAME.md`, the layout of version 0.1, maps to `agents/NAME/runbook.md` unless the
+ * old file still exists.
+ */
 export function agentFile(path: string): string {
   const inFolder = join(dirname(path), basename(path, '.md'), RUNBOOK);
   return !existsSync(path) && existsSync(inFolder) ? inFolder : path;
 }
 
-/** Names of all agents below a folder. */
+/** Returns the names of all agents in a folder. */
 export async function agentNames(folder: string): Promise<readonly string[]> {
   const entries = await readdir(folder, { withFileTypes: true });
   const names = entries.flatMap(({ name }) => (existsSync(join(folder, name, RUNBOOK)) ? [name] : []));
@@ -54,8 +57,8 @@ export async function agentNames(folder: string): Promise<readonly string[]> {
 }
 
 /**
- * Loads `agents/<name>/runbook.md`: scope and limits in front matter between two lines `---`, the runbook below. The head is
- * data; nothing in it can run. Throws `MEDIC_CONFIG_*` with file, line and column.
+ * Loads `agents/<name>/runbook.md`. Scope and limits are in the front matter between two `---` lines, followed by the
+ * runbook. The front matter is data and is never executed. Throws `MEDIC_CONFIG_*` with file, line and column.
  */
 export async function loadAgent(asked: string, known: KnownNames = {}): Promise<LoadedAgent> {
   const path = agentFile(asked);
@@ -76,9 +79,12 @@ export async function loadAgent(asked: string, known: KnownNames = {}): Promise<
   return warnings.length > 0 ? { ...agent, warnings } : agent;
 }
 
-/** By its file, or by the folder that its runbook lies in. */
+/** Derives an agent's name from its file name, or from the folder that contains its runbook. */
 export const agentName = (path: string): string => basename(basename(path) === RUNBOOK ? dirname(path) : path, '.md');
 
-/** Agents are found by file name, so another name inside would make rulings and screens disagree. */
+/**
+ * Requires the declared name to match the file name. Agents are found by file name, so a mismatch would make policy
+ * decisions and output disagree.
+ */
 const namedAs = (name: string) =>
   Head.refine((head) => head.name === name, { path: ['name'], error: `must be \`${name}\`, as the file is named` });

@@ -4,9 +4,14 @@ import { switchOf } from './switch.js';
 import { dotted, type YamlPath, type YamlSource } from './yaml-source.js';
 
 /**
- * Checks a value, and once more with what was meant by what is wrong with it, as templates, spreadsheets and people write it:
- * a number or a switch as text (`version: "1"`, `sudo: yes`), text that looks like a number (`user: 1000`), blanks of a web page
- * that only look like spaces, nothing at all for what has a default. What is still wrong then is told as it stands in the file.
+ * Validates a value, and retries after coercing mistakes that templates, spreadsheets and people commonly make:
+ *
+ * - A number or boolean written as text (`version: "1"`, `sudo: yes`).
+ * - Text that looks like a number (`user: 1000`).
+ * - Unicode spaces copied from a web page.
+ * - An empty value for a setting that has a default.
+ *
+ * Remaining errors are reported as the value appears in the file.
  */
 export function checkAsMeant<T>(
   source: YamlSource,
@@ -33,7 +38,7 @@ export function checkAsMeant<T>(
 
 const isMissing = ({ input }: z.core.$ZodIssue): boolean => input === undefined;
 
-/** `undefined` takes the key away. */
+/** Sets the value at `path`. A value of `undefined` deletes the key. */
 function put(root: unknown, path: YamlPath, value: unknown): void {
   const holder = path.slice(0, -1).reduce((node, key) => (node as Record<PropertyKey, unknown>)[key], root);
   const key = path.at(-1) as PropertyKey;
@@ -44,8 +49,10 @@ function put(root: unknown, path: YamlPath, value: unknown): void {
 const NUMBER = /^[-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?$/i;
 
 /**
- * @param written - the value as it stands in the file, if it is a single one
- * @returns `null`: nothing else than what was found to be wrong
+ * Guesses the value that the user meant.
+ *
+ * @param written - The scalar as it appears in the file.
+ * @returns `null` if there is no other reading.
  */
 function asMeant(issue: z.core.$ZodIssue, written: string | undefined): { value: unknown } | null {
   const { input, path } = issue;

@@ -29,7 +29,7 @@ const Budget = z
 export interface LoadedBudget {
   readonly ceilings: Ceilings;
   readonly sha256: string;
-  /** Names in it that name nothing, a line each. */
+  /** One warning per unknown name in the file. */
   readonly warnings: readonly string[];
 }
 

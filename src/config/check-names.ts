@@ -2,38 +2,41 @@ import { editDistance } from '../domain/closest.js';
 import { refuse } from './complaint.js';
 import { dotted, parseYamlSource, type YamlPath, type YamlText } from './yaml-source.js';
 
-/** What there is beside a configuration file, by which its names are told. What is absent is not known here, and not checked. */
+/**
+ * Names defined outside a configuration file, against which its references are checked. Omitted categories are not
+ * checked.
+ */
 export interface KnownNames {
-  /** Subjects that are cared for where medic.yaml names none. */
+  /** Subjects that are monitored if medic.yaml lists none. */
   readonly subjects?: readonly string[];
-  /** Types of subjects. */
+  /** Subject types. */
   readonly types?: readonly string[];
   readonly actions?: readonly string[];
   readonly agents?: readonly string[];
 }
 
-/** A place in a file that names something which stands elsewhere. */
+/** A reference in a file to something that is defined elsewhere. */
 export interface NameUse {
   readonly name: string;
   readonly path: YamlPath;
-  /** The name is the last key of the path. */
+  /** True if the name is the last key of the path. */
   readonly isKey?: boolean;
-  /** What it should be, after "must be" and "is not": `the name of a subject`. */
+  /** Phrase that follows "must be" and "is not" in messages, such as `the name of a subject`. */
   readonly what: string;
-  /** All that it could name; absent: that is not known. */
+  /** All valid names, or `undefined` if they are not known. */
   readonly known: readonly string[] | undefined;
-  /** There may be others, so that only a slip is told. */
+  /** True if other valid names may exist, so only likely typos are reported. */
   readonly isOpen?: boolean;
-  /** What follows when it names nothing; default: it has no effect. */
+  /** The consequence of an unknown name, for the warning. Defaults to "it has no effect". */
   readonly so?: string;
 }
 
 /**
- * What a file says of something that is not there has no effect, whatever its author had in mind. A name that is nearly a known one
- * is a slip, and refused. Any other may be left over from what is gone, and must not stop the rest.
+ * Checks a file's references, because a setting that refers to nothing has no effect. A near match of a known name is
+ * rejected as a typo. Any other unknown name may refer to something that was removed, so it must not block start-up.
  *
- * @returns a line for each of the latter, to be told at every start
- * @throws MedicError `MEDIC_CONFIG_INVALID` with file, line and column
+ * @returns One warning for each of those other names, to print at every start.
+ * @throws MedicError `MEDIC_CONFIG_INVALID` with file, line and column.
  */
 export function checkNames(text: YamlText, uses: readonly NameUse[]): readonly string[] {
   const lost = uses.filter(({ name, known }) => known && !known.includes(name));
@@ -65,13 +68,13 @@ const MOST_LISTED = 8;
 const listed = (names: readonly string[]): string =>
   [...names.slice(0, MOST_LISTED), ...(names.length > MOST_LISTED ? ['…'] : [])].join(', ');
 
-/** The known name that somebody most likely wanted to write. */
+/** Returns the known name that the user most likely meant. */
 const meantBy = (name: string, known: readonly string[]): string | undefined =>
   known.filter((other) => isSlip(name, other)).sort((a, b) => editDistance(name, a) - editDistance(name, b))[0];
 
 /**
- * At most a third of the letters of each word differ, and no digit: `prod-eest` is a slip for `prod-east`, while `prod-west` and
- * `prod-east-2` are names of others.
+ * Checks for a likely typo: at most a third of the letters in each word differ, and no digits do. `prod-eest` is a typo
+ * for `prod-east`, but `prod-west` and `prod-east-2` are different names.
  */
 function isSlip(name: string, other: string): boolean {
   if (name.replace(/\D/g, '') !== other.replace(/\D/g, '')) return false;

@@ -7,15 +7,15 @@ export interface Position {
   readonly column: number;
 }
 
-/** One thing that is wrong with a configuration file. */
+/** One error in a configuration file. */
 export interface Complaint {
   readonly code: ErrorCode;
   readonly at: Position;
-  /** A whole sentence. */
+  /** The message, as a complete sentence. */
   readonly words: string;
 }
 
-/** One error for all complaints about a file, each on a line `file:line:column  words`, in the order of the file. */
+/** Combines all of a file's errors into one, with a `file:line:column message` line for each, in file order. */
 export function refuse(path: string, complaints: readonly Complaint[]): MedicError {
   const ordered = [...complaints].sort((a, b) => a.at.line - b.at.line || a.at.column - b.at.column);
   const lines = ordered.map(({ at, words }) => `${path}:${at.line}:${at.column}  ${words}`);

@@ -1,6 +1,6 @@
 /**
- * The text of a file, whatever it was saved as: UTF-8 or UTF-16, with a byte order mark or without. Without one the zero bytes
- * of the first character tell them apart, as YAML has it (1.2, section 5.2). Line ends become `\n`.
+ * Decodes UTF-8 or UTF-16, with or without a byte order mark. Without a mark, the zero bytes of the first character
+ * identify the encoding, as in YAML 1.2, section 5.2. Normalises line endings to LF.
  */
 export function decodeText(bytes: Uint8Array): string {
   return new TextDecoder(encodingOf(bytes)).decode(bytes).replaceAll(/\r\n?/g, '\n');

@@ -3,10 +3,12 @@ import type { DeployRule } from '../domain/agents/deploy-rule.js';
 import { Duration } from './duration.js';
 
 const MINUTE_MS = 60_000;
-/** Less holds too few values to tell anything; more is no answer to a deploy any more. */
+/**
+ * Bounds of the measurement window. A shorter one has too few samples, and a longer one no longer reflects the deploy.
+ */
 const SHORTEST_MS = 5 * MINUTE_MS;
 const LONGEST_MS = 60 * MINUTE_MS;
-/** Each is a query. */
+/** Maximum number of objectives. Each one costs a query. */
 const MOST_OBJECTIVES = 20;
 
 const Objective = z
@@ -25,7 +27,7 @@ const Objective = z
     error: 'must be the name of a metric, or have a `query` beside it',
   });
 
-/** `deploys` of medic.yaml: what a deploy is held against, by the names that it brings. */
+/** The `deploys` section of medic.yaml: the objectives for a deploy, matched by its repository and environment. */
 export const Deploys = z
   .array(
     z

@@ -3,7 +3,10 @@ import { parseDuration } from './parse-duration.js';
 
 const EXPECTED = 'must be a duration like `30s` or `1h`';
 
-/** A duration in words, as milliseconds: `90s`, `1h`, `1.5 d`. A bare number is refused: nobody knows its unit. */
+/**
+ * Parses a duration such as `90s`, `1h` or `1.5 d` to milliseconds. A bare number is rejected, because its unit is
+ * unknown.
+ */
 export const Duration = z.string({ error: EXPECTED }).transform((text, context) => {
   const value = parseDuration(text);
   if (value !== null) return value;

@@ -8,10 +8,10 @@ import { quote } from '../host/quote.js';
 import { publicKeyOf } from '../policy/signature.js';
 import { PERSON_NAME } from './people.js';
 
-/** Who signs: a name, and the key behind it. */
+/** A signer's name and key pair. */
 export interface Identity {
   readonly name: string;
-  /** As it stands in medic.yaml. */
+  /** The public key in the format used in medic.yaml. */
   readonly publicKey: string;
   readonly key: KeyObject;
 }
@@ -23,7 +23,10 @@ const Written = z.strictObject({
   privateKey: z.string(),
 });
 
-/** A user id that the system has no name for, as containers use them, has none: `/`, where it can write nothing. */
+/**
+ * Returns the user's home directory. A user ID without a name, as is common in containers, has none and gets the
+ * unwritable `/`.
+ */
 export function userHome(): string {
   try {
     return homedir();
@@ -32,14 +35,14 @@ export function userHome(): string {
   }
 }
 
-/** In the user's own configuration, so that no key ends in a repository. */
+/** Returns the default identity file. It is in the user's config directory, which keeps keys out of repositories. */
 export const usualIdentityFile = (env: Readonly<Record<string, string | undefined>>, userHome: string): string =>
   join(env.XDG_CONFIG_HOME || join(userHome, '.config'), 'medic', 'identity.json');
 
 /**
- * Makes a key pair and writes it for its owner alone (0600).
+ * Generates a key pair and writes it to a file that only the owner can access (0600). Never overwrites a file.
  *
- * @throws MedicError `MEDIC_IDENTITY_EXISTS` rather than overwrite anything, `MEDIC_IDENTITY_UNWRITABLE`
+ * @throws MedicError `MEDIC_IDENTITY_EXISTS` or `MEDIC_IDENTITY_UNWRITABLE`
  */
 export async function createIdentity({ path, name }: { path: string; name: string }): Promise<Identity> {
   const { privateKey: key } = generateKeyPairSync('ed25519');
@@ -68,10 +71,11 @@ async function writeNew(path: string, text: string): Promise<void> {
 }
 
 /**
- * Reads an identity.
+ * Reads an identity file.
  *
- * @returns `null` when there is no such file
- * @throws MedicError `MEDIC_IDENTITY_UNREADABLE`, also when others may read the file; never with anything of its content
+ * @returns `null` if the file does not exist.
+ * @throws MedicError `MEDIC_IDENTITY_UNREADABLE`, including if other users can read the file. The error never contains
+ *   the file's content.
  */
 export async function readIdentity(path: string): Promise<Identity | null> {
   const text = await readOwn(path);

@@ -13,19 +13,22 @@ const Listen = z.string({ error: LISTEN }).transform((text, context) => {
   return z.NEVER;
 });
 
-/** `intake` of medic.yaml: where alerts, webhooks and files are taken. Absent: nowhere. */
+/**
+ * The `intake` section of medic.yaml: the endpoint that accepts alerts, webhooks and files. If omitted, intake is
+ * disabled.
+ */
 export const Intake = z
   .strictObject({
     listen: Listen.default({ host: '127.0.0.1', port: DEFAULT_INTAKE_PORT }),
     token: SecretSource,
-    // With which they sign their webhooks.
+    // The secrets that these services sign their webhooks with.
     github: SecretSource.optional(),
     pagerduty: SecretSource.optional(),
   })
   .describe('the intake')
   .optional();
 
-/** The same, read: as a worker is told it. */
+/** The parsed intake settings, as passed to a worker. */
 export const IntakePlace = z.strictObject({
   listen: z.strictObject({ host: z.string(), port: z.number() }),
   token: SecretSource,

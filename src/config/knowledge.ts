@@ -3,21 +3,24 @@ import * as z from 'zod';
 import { isPlace } from './address.js';
 import { SecretSource } from './secret-source.js';
 
-/** Where post-mortems may be published. The `user` is that of Confluence Cloud; a token of a Data Center needs none. */
+/**
+ * The Confluence site for publishing post-mortems. `user` is for Confluence Cloud. A Data Center token does not need
+ * one.
+ */
 const Confluence = z
   .strictObject({
     url: z.string().refine(isPlace, { error: 'must be an address like `https://team.atlassian.net/wiki`' }),
     space: z.string().min(1),
-    /** Id of the page below which new ones are put. */
+    /** ID of the parent page for new pages. */
     parent: z.string().regex(/^\d+$/, { error: 'must be the number of a page' }).optional(),
     user: z.string().min(1).optional(),
-    /** Absent: `cloud` for addresses of atlassian.net. */
+    /** Defaults to `cloud` for atlassian.net URLs. */
     kind: z.enum(['cloud', 'data-center']).optional(),
     token: SecretSource,
   })
   .describe('the Confluence');
 
-/** `knowledge` of medic.yaml: the folder with runbooks and post-mortems, and where they are published. */
+/** The `knowledge` section of medic.yaml: the folder with runbooks and post-mortems, and where to publish them. */
 export const KnowledgePlace = z
   .strictObject({ folder: z.string().min(1).optional(), confluence: Confluence.optional() })
   .describe('the knowledge')
@@ -26,7 +29,10 @@ export const KnowledgePlace = z
 export type ConfluenceConfig = z.infer<typeof Confluence>;
 export type KnowledgeConfig = NonNullable<z.infer<typeof KnowledgePlace>>;
 
-/** As medic.yaml says, else `knowledge/` beside it. Without a medic.yaml: `otherwise`. */
+/**
+ * Returns the folder set in medic.yaml, or else `knowledge/` next to that file. Returns `otherwise` if there is no
+ * medic.yaml.
+ */
 export function knowledgeFolder(
   { knowledge }: { readonly knowledge?: KnowledgeConfig },
   { configFile, otherwise }: { readonly configFile: string | null; readonly otherwise: string },

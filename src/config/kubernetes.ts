@@ -6,18 +6,21 @@ import { tlsSettings } from './tls-settings.js';
 const NAME = 'must be a name of Kubernetes, like `tidb-cluster`';
 const Name = z.string().regex(/^[a-z0-9]([a-z0-9.-]{0,250}[a-z0-9])?$/, { error: NAME });
 
-/** Resources of TiDB Operator: `tidbclusters` of its version 1, the others of version 2. */
+/** TiDB Operator resources. `tidbclusters` belongs to version 1, and the others to version 2. */
 export const OPERATOR_RESOURCES = ['tidbclusters', 'clusters', 'pdgroups', 'tikvgroups'] as const;
 
-/** The API server of a Kubernetes, as a read-only account sees it. Without `url` it is the one in which Medic runs, by the account of its pod. */
+/**
+ * A Kubernetes API server, accessed with a read-only account. Without `url`, Medic uses the cluster that it runs in and
+ * its pod's service account.
+ */
 export const Kubernetes = z
   .strictObject({
-    /** Where the service runs. */
+    /** The namespace that the service runs in. */
     namespace: Name,
     url: z.string().refine(isPlace, { error: 'must be an address like `https://10.0.1.2:6443`' }).optional(),
     token: SecretSource.optional(),
     tls: tlsSettings('a Kubernetes').optional(),
-    /** Read at the beginning of each ticket, beside pods and warnings. */
+    /** Operator resources to read at the start of each ticket, in addition to pods and warnings. */
     operator: z.array(z.enum(OPERATOR_RESOURCES)).default([]),
     see: z.string().refine(isPlace, { error: 'must be an address like `https://dashboard.example.com`' }).optional(),
   })

@@ -8,20 +8,20 @@ const READ = z.string().regex(/^[\w.-]{1,128}$/, { error: TOOL });
 
 const FIRST = 'must be a tool of `reads` with its arguments, like `search?query={{target}}`';
 
-/** A server of the Model Context Protocol, and the few of its tools that only read, by the word of the team. */
+/** A Model Context Protocol server, and the tools on it that the team declares read-only. */
 const McpServer = z
   .strictObject({
     name: name('grafana'),
-    /** Started by Medic, and spoken to on its stdin and stdout. */
+    /** Command for a server that Medic starts and talks to over stdin and stdout. */
     command: z.array(z.string().min(1)).min(1).optional(),
-    /** What its environment has beside the usual; nothing of Medic's own is passed on. */
+    /** Extra environment variables for the server. Medic's own variables are not passed on. */
     env: z.record(z.string().regex(/^\w+$/), SecretSource).default({}),
-    /** One that runs already: streamable HTTP. */
+    /** URL of a server that is already running, using streamable HTTP. */
     url: z.string().refine(isPlace, { error: 'must be an address like `https://mcp.example.com/mcp`' }).optional(),
     token: SecretSource.optional(),
     see: z.string().refine(isPlace, { error: 'must be an address like `https://grafana.example.com`' }).optional(),
     reads: z.array(READ).min(1).max(50),
-    /** Asked at the beginning of each ticket. */
+    /** Tool calls to make at the start of each ticket. */
     first: z
       .array(z.string().regex(/^[\w.-]+(\?.*)?$/, { error: FIRST }))
       .max(3)

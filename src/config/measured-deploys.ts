@@ -6,10 +6,10 @@ interface Asked {
   readonly subjects: readonly { readonly name: string; readonly tools?: ToolsConfig }[];
 }
 
-/** The Prometheus that is asked about a service: its own, else that of all. */
+/** Returns the Prometheus for a subject: its own, or else the global one. */
 export const prometheusOf = ({ tools, subjects }: Asked, subject: string | undefined): WebTool | undefined =>
   subjects.find(({ name }) => name === subject)?.tools?.prometheus ?? tools?.prometheus;
 
-/** What deploys are held against, as far as there is a Prometheus that can tell. */
+/** Returns the deploy rules that have a Prometheus to measure them. */
 export const measuredDeploys = (config: Asked & { readonly deploys?: readonly DeployRule[] }): readonly DeployRule[] =>
   (config.deploys ?? []).filter(({ subject }) => prometheusOf(config, subject) !== undefined);

@@ -4,15 +4,15 @@ import type { PriceTable } from '../reasoner/claude/prices.js';
 import { Duration } from './duration.js';
 import { parseYaml, readConfigText } from './yaml-file.js';
 
-/** Which models think, within which bounds, at which prices. */
+/** The models to use, with their limits and prices. */
 export interface Models {
   readonly use: string;
   readonly fallback: string | null;
-  /** Failed tries of one turn before the next one takes over. */
+  /** Number of failed attempts at one turn before the next model or the rules take over. */
   readonly triesEach: number;
-  /** Usual limit of one answer, its thinking included. */
+  /** Default token limit for one response, including thinking. */
   readonly maxTokens: number;
-  /** `null`: each model's own default. */
+  /** `null` uses each model's default. */
   readonly effort: Effort | null;
   readonly contextTokens: number;
   readonly callTimeoutMs: number;
@@ -56,7 +56,7 @@ function isSorted(prices: readonly { readonly from: string }[]): boolean {
   return prices.every((price, i) => i === 0 || (prices[i - 1]?.from ?? '') < price.from);
 }
 
-/** A model without a price could not be reserved, so it may not think. */
+/** Requires a price for each model in use, because budget cannot be reserved without one. */
 function namesPricedModels(
   file: { use: string; fallback?: string; models: Record<string, unknown> },
   context: z.RefinementCtx,

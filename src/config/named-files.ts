@@ -5,15 +5,15 @@ import { dirname, join, resolve } from 'node:path';
 /** Settings whose value is the path of a file. */
 const FILE_SETTINGS: readonly string[] = ['file', 'policy', 'playbooks', 'identity', 'config', 'folder', 'repository'];
 
-/** A configuration whose files are named by absolute paths, and what is to be said about how they were found. */
+/** A configuration with absolute file paths, and any warnings from resolving them. */
 export interface Placed<T> {
   readonly value: T;
   readonly warnings: readonly string[];
 }
 
 /**
- * Files are named from the folder of the configuration that names them, so that it means the same wherever Medic is started.
- * One that is only in the current folder is still taken, with a warning. `~/` is the user's home.
+ * Resolves file paths relative to the configuration's folder, so that they do not depend on where Medic is started. A
+ * file found only in the current folder is accepted with a warning. `~/` expands to the user's home directory.
  */
 export function placeFiles<T>(value: T, configFile: string): Placed<T> {
   const warnings = new Set<string>();

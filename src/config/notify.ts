@@ -7,18 +7,18 @@ const Name = name('team-hook');
 const Kinds = z.array(z.enum(NOTIFICATION_KINDS)).min(1);
 const Url = z.string().refine(isHttp, { error: 'must be an address like `https://hooks.example.com/medic`' });
 
-/** Medic's own form, signed: for whatever the team has. */
+/** A generic webhook with Medic's own signed payload, for any system that the team uses. */
 const Webhook = z
   .strictObject({ name: Name, type: z.literal('webhook'), url: Url, secret: SecretSource, on: Kinds.optional() })
   .describe('a webhook');
 
-/** Slack's address of an incoming webhook is itself the secret. */
+/** A Slack incoming webhook. Its URL is the secret. */
 const Slack = z
   .strictObject({ name: Name, type: z.literal('slack'), address: SecretSource, on: Kinds.optional() })
   .describe('a Slack webhook');
 
 const PAGERDUTY = 'https://events.pagerduty.com/v2/enqueue';
-/** What Medic repairs by itself wakes nobody. */
+/** Default notification kinds for PagerDuty. Automatic repairs do not page anyone. */
 export const PAGED: readonly NotificationKind[] = ['needs-you', 'escalated', 'taken', 'closed', 'budget', 'trouble'];
 
 const PagerDuty = z
@@ -33,7 +33,7 @@ const PagerDuty = z
 
 export const Target = z.discriminatedUnion('type', [Webhook, Slack, PagerDuty]);
 
-/** Somebody to tell, and of what. */
+/** A notification target and the kinds of notification that it receives. */
 export type NotifyTarget = Told<z.infer<typeof Target>>;
 type Told<T> = T extends unknown ? Omit<T, 'on'> & { readonly on: readonly NotificationKind[] } : never;
 

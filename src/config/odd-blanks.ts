@@ -1,18 +1,21 @@
 import { CST, Lexer } from 'yaml';
 
-/** Blanks that look like a space, and that YAML takes for a part of a word. Pages and office programs put them in. */
+/**
+ * Unicode spaces that look like a normal space but that YAML treats as part of a word. Web pages and office programs
+ * insert them.
+ */
 const ODD = '\\u00a0\\u1680\\u2000-\\u200a\\u202f\\u205f\\u3000';
 const ANY = new RegExp(`[${ODD}]`, 'g');
 const AROUND_TEXT = new RegExp(`^[${ODD}]+|[${ODD}]+$`, 'gm');
-/** Indentation, the dash of a list, a key and its colon: all that stands before a value. */
+/** Matches Unicode spaces before a value: in the indentation, after a list dash, or after a key's colon. */
 const BEFORE_VALUE = new RegExp(`^(?:-?[${ODD}])+|^[^:\\n]*:[${ODD}]+|[${ODD}]+$`, 'gm');
 
-/** More than any file nests lists and mappings within one line. */
+/** Maximum number of passes, which exceeds any realistic nesting of lists and mappings within one line. */
 const MOST_PASSES = 20;
 
 /**
- * Makes a space of each odd blank that can only be meant as one: in an indentation, and around keys and values. Within a value,
- * a quoted text, a block of text or a comment they stay. Nothing moves, so that lines and columns hold.
+ * Replaces Unicode spaces with normal ones in indentation and around keys and values. Those inside values, quoted
+ * strings, block scalars and comments are kept. Line and column numbers do not change.
  */
 export function withSpaces(text: string): string {
   let before = text;
@@ -45,5 +48,5 @@ function onePass(text: string): string {
   return written.length === text.length ? written : text;
 }
 
-/** Each odd blank as a space. */
+/** Replaces every Unicode space with a normal one. */
 export const spaces = (text: string): string => text.replaceAll(ANY, ' ');

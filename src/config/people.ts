@@ -3,7 +3,7 @@ import type { Authority } from '../policy/authority.js';
 import { AUTONOMY } from '../policy/policy-file.js';
 import { PUBLIC_KEY } from '../policy/signature.js';
 
-/** Names of people, which the command line takes for `--name` and `--by`, too. */
+/** Pattern for people's names, which also applies to `--name` and `--by`. */
 export const PERSON_NAME = /^[a-z][a-z0-9._-]{0,39}$/;
 
 const SHORT = /^[a-z][a-z0-9-]{0,39}$/;
@@ -27,7 +27,7 @@ const Anonymous = z
   .strictObject({ approve: z.array(Approvable).superRefine(forSomebody), subjects: Subjects.default(['all']) })
   .describe('what unsigned answers are enough for');
 
-/** The part of medic.yaml that says who may answer, and how much runs without an answer. */
+/** The part of medic.yaml that defines who may approve, and what runs without approval. */
 export const AUTHORITY = {
   people: z.array(Person).default([]),
   roles: z.record(z.string(), Role).default({}).superRefine(shortNames),
@@ -37,7 +37,7 @@ export const AUTHORITY = {
 
 type Read = z.infer<z.ZodObject<typeof AUTHORITY>>;
 
-/** Of what was read, that part which says who may do what. */
+/** Extracts the authorisation settings from the parsed file. */
 export const toAuthority = ({ people, roles, anonymous, autonomy }: Read): Authority => ({
   people,
   roles,
@@ -46,8 +46,8 @@ export const toAuthority = ({ people, roles, anonymous, autonomy }: Read): Autho
 });
 
 /**
- * What only shows when people are seen together. Two people with one key could not be told apart, so one
- * could approve for both.
+ * Rejects duplicate names and keys. Two people who share a key would be indistinguishable, so one could approve for
+ * both.
  */
 export function checkPeople({ people }: Pick<Read, 'people'>, context: z.RefinementCtx): void {
   for (const [index, person] of people.entries()) {
@@ -59,7 +59,7 @@ export function checkPeople({ people }: Pick<Read, 'people'>, context: z.Refinem
   }
 }
 
-/** These take two people, who must be told apart. */
+/** Rejects anonymous approval of the kinds that need two distinct, identified approvers. */
 function forSomebody(words: readonly string[], context: z.RefinementCtx): void {
   for (const [index, word] of words.entries())
     if (word === 'irreversible' || word === 'unproven')

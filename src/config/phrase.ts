@@ -1,15 +1,15 @@
 import type * as z from 'zod';
 import { dotted } from './yaml-source.js';
 
-/** What unknown keys are compared with. */
+/** A mapping's description and valid keys, for reporting unknown keys. */
 export interface Mapping {
   readonly noun: string;
   readonly keys: readonly string[];
 }
 
 /**
- * Our words for an issue, completing the sentence "`key` ..."; `undefined` leaves it to zod. Also notes
- * which mapping an unknown key was found in: the finished issue does not tell.
+ * Returns the message for an issue, worded to complete the sentence "`key` ...", or `undefined` to use zod's. Also
+ * records which mapping contained an unknown key, because the final issue does not say.
  */
 export function phrase(issue: z.core.$ZodRawIssue, mappings: Map<string, Mapping>): string | undefined {
   switch (issue.code) {

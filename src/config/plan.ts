@@ -45,7 +45,7 @@ const Plan = z
   })
   .describe('a plan');
 
-/** A plan as a person writes it. */
+/** A plan as written by a user. */
 export type WrittenPlan = Pick<Amendment, 'title' | 'effect' | 'risk' | 'steps'>;
 
 /** Reads a plan in YAML or JSON. Throws `MEDIC_CONFIG_*` with line and column. */
@@ -54,7 +54,7 @@ export function parsePlan(text: YamlText): WrittenPlan {
   return { ...words, steps: steps.map(toDraft) };
 }
 
-/** The complete ways of carrying out that a step names. */
+/** Returns the execution methods (action, command or API call) that a step fully specifies. */
 function waysOf({ action, host, command, api, method, path }: Omit<Written, 'target'>): string[] {
   const parts = [[action], [host, command], [api, method, path]];
   return parts.flatMap((way) => (way.every((part) => part !== undefined) ? [String(way[0])] : []));
@@ -70,7 +70,7 @@ function toCall({ host, command, api = '', node, method = 'GET', path = '', body
   return { kind: 'http', api, method, path, ...(node ? { node } : {}), ...(body ? { body } : {}) };
 }
 
-/** What stands above a plan that a person is to change. */
+/** Help text shown above a plan in the editor. */
 const HELP = `# Change the steps and save; the kernel judges them from scratch. Saved as it is, nothing is sent.
 # A step is one of
 #   {action: NAME, target: NAME}                                      of the catalogue
@@ -82,7 +82,7 @@ const HELP = `# Change the steps and save; the kernel judges them from scratch. 
 # risk: TEXT
 `;
 
-/** A plan as text for an editor. Steps of the catalogue stand by their names. */
+/** Formats a plan for editing. Catalogue actions appear by name. */
 export function planText({ title, steps }: { readonly title: string; readonly steps: readonly PlanStep[] }): string {
   return HELP + stringify({ title, steps: steps.map(written) });
 }

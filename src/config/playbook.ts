@@ -9,10 +9,10 @@ const Text = z.string().trim().min(1);
 const Word = z.string().regex(NAME, { error: 'must be a short name like `free-disk-space`' });
 const MOST_STEPS = 8;
 
-/** Where the value of a parameter comes from, and what it may be. */
+/** A parameter's source and allowed values. */
 const Parameter = z
   .strictObject({
-    /** A fact about the target, as its subject tells it: `host`, `unit`. Absent: `default` is the value. */
+    /** A fact about the target that its subject provides, such as `host` or `unit`. If omitted, `default` is used. */
     from: Word.optional(),
     type: z.enum(['name', 'path', 'integer', 'text']).default('name'),
     default: z.union([z.string(), z.int()]).optional(),
@@ -24,7 +24,7 @@ const Parameter = z
     error: 'must say where its value comes from: `from` a fact about the target, or a `default`',
   });
 
-/** How a step is taken back: by a command, by a play, or in words why not. */
+/** A step's rollback: a command, a play, or the reason that there is none. */
 const Undo = z
   .strictObject({
     run: Text.optional(),
@@ -41,15 +41,15 @@ const WAYS = 'must have one of `check`, `run`, `play` and `action`';
 
 const Step = z
   .strictObject({
-    /** A query that must end with 0, or the plan stops. */
+    /** A query that must exit with 0, or the plan stops. */
     check: Text.optional(),
     /** A command on a host. */
     run: Text.optional(),
-    /** A file with an Ansible play, from the folder of the playbook. */
+    /** Path of an Ansible play, relative to the playbook's folder. */
     play: Text.optional(),
-    /** An action of the catalogue. */
+    /** A catalogue action. */
     action: Word.optional(),
-    /** The host; default: that of the target. */
+    /** The host to run on. Defaults to the target's host. */
     on: Text.optional(),
     describe: Text.optional(),
     variables: z

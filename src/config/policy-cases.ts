@@ -4,22 +4,22 @@ import { type Complaint, refuse } from './complaint.js';
 import { readConfigText } from './yaml-file.js';
 import { parseYamlSource } from './yaml-source.js';
 
-/** What policy takes a command for, as cases name it. */
+/** The command classes that a policy test case can expect. */
 export const EXPECTATIONS = ['read', 'mutate', 'forbidden'] as const;
 export type Expectation = (typeof EXPECTATIONS)[number];
 
-/** A command that a team wants to be judged in one way, whatever becomes of Medic. */
+/** A command whose classification a team wants to stay the same across Medic versions. */
 export interface PolicyCase {
   readonly line: number;
   readonly command: string;
   readonly host?: string;
-  /** Any of them is right. */
+  /** The case passes if the class is any of these. */
   readonly expect: readonly Expectation[];
 }
 
 /**
- * Reads cases: one object a line, `{"command": "df -h", "expect": "read"}`, or one list of them. Empty lines and those that begin
- * with `#` or `//` do not count. Throws `MEDIC_CONFIG_*` with every line that is no case.
+ * Loads policy test cases: either one object per line, such as `{"command": "df -h", "expect": "read"}`, or a single
+ * list. Ignores blank lines and those starting with `#` or `//`. Throws `MEDIC_CONFIG_*`, listing every invalid line.
  */
 export async function loadPolicyCases(path: string): Promise<readonly PolicyCase[]> {
   return parsePolicyCases(path, (await readConfigText(path)).text);

@@ -35,11 +35,11 @@ const Policy = z
   })
   .describe('a policy') satisfies z.ZodType<PolicyFile>;
 
-/** A policy and the hash of the file it came from, which every ruling names. */
+/** A policy and the hash of its file, which every policy decision records. */
 export interface LoadedPolicy {
   readonly policy: PolicyFile;
   readonly sha256: string;
-  /** Names in it that name nothing, a line each. */
+  /** One warning per unknown name in the file. */
   readonly warnings: readonly string[];
 }
 
@@ -48,7 +48,7 @@ export async function loadPolicy(path: string, { actions, agents }: KnownNames =
   const { text, sha256 } = await readConfigText(path);
   const policy = parseYaml({ path, text }, Policy);
   const names = policy.preApproved.flatMap(({ action, sha256: ofPlaybook, agent }, at) => [
-    // Playbooks belong to a subject; which there are is told with their hash.
+    // Playbooks belong to a subject and are identified by hash, so their names are not checked here.
     ...(ofPlaybook
       ? []
       : [{ name: action, path: ['preApproved', at, 'action'], what: 'the name of an action', known: actions }]),
@@ -63,7 +63,7 @@ function parseRate(text: string): Rate | null {
   return times && withinMs !== null ? { times: Number(times), per: 'target', withinMs } : null;
 }
 
-/** Two entries for one action and agent would leave open which rate counts. */
+/** Rejects duplicate entries for an action and agent, which would make the rate limit ambiguous. */
 function onceEach(approvals: readonly z.infer<typeof Approval>[], context: z.RefinementCtx): void {
   const seen = new Set<string>();
   approvals.forEach((approval, index) => {

@@ -1,17 +1,17 @@
 export interface RenewedOptions<T> {
-  /** Until it was read once. */
+  /** The value to use until the first successful read. */
   readonly first: T;
   readonly read: () => Promise<T>;
-  /** Hears why it could not be read. */
+  /** Called with the reason when a read fails. */
   readonly warn: (why: string) => void;
   /** Epoch ms. */
   readonly clock: () => number;
 }
 
-/** Something that others renew, like certificates and passwords. What cannot be read now stays as it was. */
+/** A value that is rotated externally, such as a certificate or password. A failed read keeps the previous value. */
 export interface Renewed<T> {
   current(): T;
-  /** Reads it again, once a minute at most. */
+  /** Reloads the value, at most once a minute. */
   refresh(): Promise<void>;
 }
 

@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { MedicError } from '../domain/errors.js';
 import { decodeText } from './decode-text.js';
 
-/** Where a secret stands; never the secret itself, so that the file can be committed and shown. */
+/** The location of a secret. The secret itself is never in the file, so that the file can be committed and shared. */
 export const SecretSource = z
   .strictObject({ env: z.string().min(1).optional(), file: z.string().min(1).optional() })
   .refine(({ env, file }) => (env === undefined) !== (file === undefined), {
@@ -14,9 +14,9 @@ export const SecretSource = z
 export type SecretSource = z.infer<typeof SecretSource>;
 
 /**
- * Reads a secret anew, so that a rotated one is in force at once. White space around it does not count.
+ * Reads a secret on every call, so that rotation takes effect immediately. Surrounding whitespace is trimmed.
  *
- * @throws MedicError `MEDIC_SECRET_MISSING` which names the place, never the value
+ * @throws MedicError `MEDIC_SECRET_MISSING`, which names the location but never the value.
  */
 export async function readSecret(
   { env, file }: SecretSource,

@@ -9,14 +9,14 @@ const Within = z
   .max(500)
   .refine((path) => !/^[/~]|(^|\/)\.\.(\/|$)|\n/.test(path), { error: WITHIN });
 
-/** Policy has to know the command again when it is proposed. */
+/** The command must be simple, because policy has to recognise it when it is proposed. */
 const DEPLOY =
   'must be one command with `{{revision}}` among its arguments; what needs quotes or more commands goes into a script';
 const Deploy = Command.refine((text) => /^[\w@%+=:,./{} -]+$/.test(text) && text.includes('{{revision}}'), {
   error: DEPLOY,
 });
 
-/** `source` of a subject: where its code is, and how a revision of it comes to run. */
+/** A subject's `source`: where its code is, and how a revision is deployed. */
 export const Source = z
   .strictObject({
     repository: z.string().min(1),
@@ -28,7 +28,7 @@ export const Source = z
     schema: z.array(Within).max(20).default([]),
     test: Command.optional(),
   })
-  // Only who runs it can tell whether a roll-back has come to run.
+  // Only the running revision shows whether a rollback took effect.
   .refine(({ running, deploy }) => running !== undefined || deploy === undefined, {
     path: ['deploy'],
     error: 'needs `running`, which tells what came of it',

@@ -3,5 +3,7 @@ const WORDS: Readonly<Record<string, boolean>> = {
   ...{ false: false, no: false, off: false, n: false, 0: false },
 };
 
-/** What YAML 1.1, and with it most tools of this field, take for true and false, in any case; `undefined`: neither. */
+/**
+ * Parses the booleans that YAML 1.1 and most ops tools accept, ignoring case. Returns `undefined` for anything else.
+ */
 export const switchOf = (text: string): boolean | undefined => WORDS[text.trim().toLowerCase()];

@@ -8,17 +8,17 @@ export interface TlsSources {
   readonly key?: SecretSource;
 }
 
-/** PEM texts, each of which is what it has to be. */
+/** Validated PEM texts. */
 export type TlsTexts = Readonly<Partial<Record<keyof TlsSources, string>>>;
 
 const CERTIFICATE = /-----BEGIN (?:TRUSTED |X509 )?CERTIFICATE-----[^-]+-----END [^-]+-----/;
 const PRIVATE_KEY = /-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----/;
 
 /**
- * Reads the certificates and the key of a service anew.
+ * Reads a service's certificates and key on every call.
  *
- * @throws MedicError `MEDIC_SECRET_MISSING`, `MEDIC_TLS_UNUSABLE` when one holds something else, whatever it is called; both
- * name the place, never the content
+ * @throws MedicError `MEDIC_SECRET_MISSING`, or `MEDIC_TLS_UNUSABLE` if a source has the wrong content, whatever its
+ *   name. Both name the location but never the content.
  */
 export async function readTls(
   sources: TlsSources,

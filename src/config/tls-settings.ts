@@ -2,10 +2,10 @@ import * as z from 'zod';
 import { SecretSource } from './secret-source.js';
 
 /**
- * The TLS of a service as medic.yaml has it: places of PEM texts. Without `ca` those of the system are trusted; `cert` and `key` are
- * for a service that asks who calls.
+ * Schema for a service's TLS settings in medic.yaml, which are locations of PEM texts. Without `ca`, the system's CAs
+ * are trusted. `cert` and `key` are for services that require a client certificate.
  *
- * @param of - whose: `a PD`
+ * @param of - The service, for error messages, such as `a PD`.
  */
 export const tlsSettings = (of: string) =>
   z

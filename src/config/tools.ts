@@ -8,7 +8,7 @@ import { tlsSettings } from './tls-settings.js';
 const ADDRESS = 'must be an address like `http://10.0.1.9:9090`';
 const Address = z.string().refine(isPlace, { error: ADDRESS });
 
-/** What every server has that is asked by HTTP. `see`: where people open it, when that is another address. */
+/** Settings common to all HTTP servers. `see` is the address to open in a browser, if it differs from `url`. */
 const webOf = (what: string) => ({
   url: Address,
   see: Address.optional(),
@@ -20,10 +20,10 @@ const webOf = (what: string) => ({
 
 const Web = z.strictObject(webOf('a server'));
 
-/** A server that is asked by HTTP. */
+/** A server that is queried over HTTP. */
 export type WebTool = z.infer<typeof Web>;
 
-/** Refuses what would show a secret, or leaves one out. */
+/** Rejects settings that would expose a secret, or whose credentials are incomplete or conflicting. */
 function checkAccess({ url, token, user, password }: WebTool, context: z.RefinementCtx): void {
   const refuse = (message: string, path: string[] = []) =>
     context.addIssue({ code: 'custom', message, path, input: url });
@@ -35,9 +35,9 @@ function checkAccess({ url, token, user, password }: WebTool, context: z.Refinem
 const Loki = z
   .strictObject({
     ...webOf('a Loki'),
-    /** Sent as `X-Scope-OrgID`, where it keeps logs of several teams apart. */
+    /** Sent as `X-Scope-OrgID` to a multi-tenant Loki. */
     tenant: z.string().min(1).max(150).optional(),
-    /** LogQL that each ticket asks at its beginning. */
+    /** LogQL queries to run at the start of each ticket. */
     first: z.array(z.string().min(2).max(1_000)).max(3).default([]),
   })
   .superRefine(checkAccess)
@@ -47,7 +47,7 @@ export type LokiTool = z.infer<typeof Loki>;
 
 const web = (what: string) => z.strictObject(webOf(what)).superRefine(checkAccess).describe(what);
 
-/** What can be asked beside a service. Absent: nothing. */
+/** Additional data sources for a service. All are optional. */
 export const Tools = z
   .strictObject({
     prometheus: web('a Prometheus').optional(),

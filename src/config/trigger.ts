@@ -9,7 +9,7 @@ const Words = z.union([
   z.array(z.string().min(1)).min(1),
 ]);
 
-/** `triggers` of an agent: what is routed to it. */
+/** An agent's `triggers`, which select the events routed to it. */
 export const Triggers = z
   .array(
     z

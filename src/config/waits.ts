@@ -6,7 +6,7 @@ const Step = z
   .strictObject({ after: Duration, tell: z.array(z.string().min(1)).min(1) })
   .describe('a step of the escalation chain');
 
-/** How long Medic waits for people and for the gate. */
+/** Timeouts for waiting on people and on the gate. */
 export const Waits = z
   .strictObject({
     remindAfter: Duration.optional(),
@@ -17,17 +17,17 @@ export const Waits = z
   })
   .describe('the waits');
 
-/** Of medic.yaml, in ms; what it does not say stays as it is. */
+/** The wait settings from medic.yaml, in ms. Omitted settings keep their defaults. */
 export interface WaitsConfig {
   readonly remindMs?: number;
   readonly expireMs?: number;
   readonly gateRetryMs?: number;
   readonly gateGiveUpMs?: number;
-  /** The earliest first. */
+  /** The escalation steps, earliest first. */
   readonly escalation: readonly Rung[];
 }
 
-/** The waits of a file, with only those that it sets. */
+/** Converts a file's wait settings, including only those that it sets. */
 export function waitsOf(waits: z.infer<typeof Waits> | undefined): WaitsConfig {
   const { remindAfter, expireAfter, gateRetry, gateGiveUp, escalation = [] } = waits ?? {};
   const set = { remindMs: remindAfter, expireMs: expireAfter, gateRetryMs: gateRetry, gateGiveUpMs: gateGiveUp };
@@ -38,7 +38,7 @@ export function waitsOf(waits: z.infer<typeof Waits> | undefined): WaitsConfig {
   };
 }
 
-/** Whoever the chain tells must be there to be told. */
+/** Checks that every recipient in the escalation chain is a defined notification target. */
 export function tellsKnown(
   { notify, waits }: { readonly notify: readonly { readonly name: string }[]; readonly waits?: z.infer<typeof Waits> },
   context: z.RefinementCtx,

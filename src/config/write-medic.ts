@@ -1,7 +1,7 @@
 import { stringify } from 'yaml';
 import type { Sketch } from '../subject/onboarding.js';
 
-/** A commented medic.yaml that observes one subject. Everything beyond that stands there as a comment. */
+/** Generates a commented medic.yaml that observes one subject. All other settings are commented out. */
 export function writeMedic({ name, type, sketch }: { name: string; type: string; sketch: Sketch }): string {
   return [
     `# What Medic cares for, and whom it tells. Made from ${sketch.from}; it is yours now.`,
@@ -48,7 +48,9 @@ function hostLines({ hosts }: Sketch): string[] {
 
 const LONGEST = 32;
 
-/** A name as medic.yaml takes it, made of a word of another system: `Prod_East.v2` is `prod-east-v2`. */
+/**
+ * Converts a name from another system to a valid medic.yaml name. For example, `Prod_East.v2` becomes `prod-east-v2`.
+ */
 export function shortName(word: string, prefix: string): string {
   const plain = word
     .toLowerCase()
@@ -57,7 +59,7 @@ export function shortName(word: string, prefix: string): string {
   return (/^[a-z]/.test(plain) ? plain : `${prefix}-${plain}`).slice(0, LONGEST).replace(/-$/, '');
 }
 
-/** Names that people may change: the addresses as words, with a number where one is taken. */
+/** Derives initial host names from addresses, adding a number to duplicates. Users can rename them. */
 function namesOf(addresses: readonly string[]): string[] {
   const names = new Set<string>();
   for (const address of addresses) {

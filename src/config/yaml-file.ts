@@ -14,13 +14,13 @@ import { phrase } from './phrase.js';
 import type { YamlSource, YamlText } from './yaml-source.js';
 import { dotted, parseYamlSource } from './yaml-source.js';
 
-/** A file's text and the hash of its bytes, by which rulings and archives name the version that was used. */
+/** A file's text and the hash of its bytes. Policy decisions and archives use the hash to identify the version. */
 export interface ConfigText {
   readonly text: string;
   readonly sha256: string;
 }
 
-/** The topology of a cluster of a thousand nodes has about half of it. */
+/** Maximum file size. The topology of a 1,000-node cluster is about half of this. */
 const MOST_BYTES = 4 * 1024 * 1024;
 
 /** Throws `MEDIC_CONFIG_UNREADABLE`. */
@@ -32,7 +32,7 @@ export async function readConfigText(path: string): Promise<ConfigText> {
   return { text, sha256: createHash('sha256').update(bytes).digest('hex') };
 }
 
-/** One byte more than may be, at most: of a device or a pipe nobody knows the size. */
+/** Reads at most one byte more than the limit, because the size of a device or pipe is unknown. */
 async function readBytes(path: string): Promise<Buffer> {
   const parts: Buffer[] = [];
   for await (const part of createReadStream(path, { end: MOST_BYTES })) parts.push(part as Buffer);
@@ -44,11 +44,13 @@ function unreadable(path: string, why: string): never {
 }
 
 /**
- * Parses and checks a YAML text. Give mappings as `z.strictObject(...).describe('a policy')`: the description is how
- * errors name them. Messages of own checks complete the sentence "`key` ...": `must be a duration like \`1h\``.
+ * Parses and validates YAML.
  *
- * Throws `MEDIC_CONFIG_SYNTAX`, `MEDIC_CONFIG_UNKNOWN_KEY` or `MEDIC_CONFIG_INVALID`, each complaint with its line and
- * column; the code is that of the first.
+ * Define mappings as `z.strictObject(...).describe('a policy')`, because errors use the description as the name. Word
+ * custom messages to complete the sentence "`key` ...", such as "must be a duration like `1h`".
+ *
+ * Throws `MEDIC_CONFIG_SYNTAX`, `MEDIC_CONFIG_UNKNOWN_KEY` or `MEDIC_CONFIG_INVALID`, with the line and column of each
+ * problem. The code is that of the first problem.
  */
 export function parseYaml<S extends z.ZodType>(text: YamlText, schema: S): z.output<S> {
   const source = parseYamlSource(text);
@@ -75,7 +77,10 @@ function complaintsOf(
   return [...unknown.map(({ complaint }) => complaint), ...wrong];
 }
 
-/** `meant`: the path that the author most likely had in mind; that it is missing need not be said as well. */
+/**
+ * Reports unknown keys. `meant` is the path that the author most likely intended, so that it is not also reported as
+ * missing.
+ */
 function unknownKeys(issue: z.core.$ZodIssueUnrecognizedKeys, source: YamlSource, mapping: Mapping | undefined) {
   const given = Object.keys((issue.input ?? {}) as object);
   const free = mapping?.keys.filter((key) => !given.includes(key)) ?? [];
@@ -95,7 +100,7 @@ function wrongValue(issue: z.core.$ZodIssue, source: YamlSource): Complaint {
   return { code: 'MEDIC_CONFIG_INVALID', at: source.positionOf(issue.path), words };
 }
 
-/** The value found, unless its name says that it is a secret. */
+/** Describes the value received, unless the key's name suggests a secret. */
 function got({ input, path, code }: z.core.$ZodIssue): string {
   if (isSecretName(String(path.at(-1) ?? ''))) return '';
   if (input !== null && typeof input === 'object') {

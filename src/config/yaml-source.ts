@@ -5,33 +5,33 @@ import type { Complaint, Position } from './complaint.js';
 import { refuse } from './complaint.js';
 import { withSpaces } from './odd-blanks.js';
 
-/** A YAML text and where it stands. */
+/** A YAML text and its location. */
 export interface YamlText {
-  /** As it is to be named in errors. */
+  /** The path to show in errors. */
   readonly path: string;
   readonly text: string;
-  /** Line of the file on which the text begins; 1 unless it is the head of another file. */
+  /** The file line on which the text starts. It is 1 unless the text is another file's front matter. */
   readonly firstLine?: number;
 }
 
 /** Keys and indexes from the root to a value. */
 export type YamlPath = readonly PropertyKey[];
 
-/** Parsed YAML that remembers where everything stood. */
+/** Parsed YAML with source positions. */
 export interface YamlSource {
   /** Plain objects, lists and scalars. */
   readonly value: unknown;
-  /** A single value as it stands in the text: `0.10`, `yes`. */
+  /** Returns a scalar's source text, such as `0.10` or `yes`. */
   writtenAt(path: YamlPath): string | undefined;
-  /** Where a value stands, or else the nearest value around it. */
+  /** Returns the position of a value, or of its nearest ancestor if the value does not exist. */
   positionOf(path: YamlPath): Position;
-  /** Where the key itself stands in the mapping at `path`. */
+  /** Returns the position of a key in the mapping at `path`. */
   positionOfKey(path: YamlPath, key: string): Position;
 }
 
 /**
- * Parses one YAML 1.2 document. Duplicate keys, unknown tags, loose aliases and further documents are errors, and
- * nothing in the text can run. Throws `MEDIC_CONFIG_SYNTAX` with every complaint.
+ * Parses one YAML 1.2 document without executing anything. Duplicate keys, unknown tags, unresolved aliases and
+ * additional documents are errors. Throws `MEDIC_CONFIG_SYNTAX`, listing every problem.
  */
 export function parseYamlSource({ path, text: given, firstLine = 1 }: YamlText): YamlSource {
   const text = withSpaces(given);
@@ -73,7 +73,7 @@ interface Fault {
   readonly words: string;
 }
 
-/** Where the words of the parser are for its programmers. */
+/** Replacements for parser messages that are aimed at programmers. */
 const WORDS: Partial<Record<ErrorCode, string>> = {
   MULTIPLE_DOCS: 'A second document begins here, and only one is read',
 };
@@ -82,8 +82,8 @@ const TAB = 'A tab stands here; lines are indented with spaces';
 const FENCE = 'This line is a fence of Markdown, not YAML: keep only what stands between the fences';
 
 /**
- * What is behind a fault of which the parser sees only what comes of it: the fence around an example, or a tab that indents the
- * line of the fault or the one below, which the parser may have read as a part of it.
+ * Finds the root cause of a parser error: a Markdown fence around a pasted example, or a tab in the indentation. The
+ * tab may be on the next line, which the parser may have read as part of the failing one.
  */
 function causeNear(text: string, offset: number): Fault | null {
   const start = text.lastIndexOf('\n', offset - 1) + 1;
@@ -95,7 +95,7 @@ function causeNear(text: string, offset: number): Fault | null {
 
 const keyAt = (text: string, offset: number): string => /^[^\s:]+/.exec(text.slice(offset))?.[0] ?? '';
 
-/** What parses and is still no value: an alias to nothing, and letters that were lost when the file was saved. */
+/** Finds values that parse but are unusable: unresolved aliases, and characters corrupted when the file was saved. */
 function lostComplaints(document: Document.Parsed, at: (offset: number) => Position): Complaint[] {
   const found: Complaint[] = [];
   const complain = (words: string, { range }: Node) =>
@@ -112,10 +112,10 @@ function lostComplaints(document: Document.Parsed, at: (offset: number) => Posit
   return found;
 }
 
-/** Stands for bytes that are no UTF-8. */
+/** The replacement character, which decoding substitutes for invalid UTF-8. */
 const LOST = '\ufffd';
 
-/** Aliases that multiply without end are stopped by the parser while it builds the value. */
+/** Converts the document to plain values. The parser rejects runaway alias expansion at this point. */
 function plain(document: Document.Parsed, path: string, at: (offset: number) => Position): unknown {
   try {
     return document.toJS();
@@ -138,7 +138,7 @@ function offsetOfKey(document: Document.Parsed, path: YamlPath, key: string): nu
   return isNode(pair?.key) ? pair.key.range?.[0] : undefined;
 }
 
-/** A path as people write it: `preApproved[0].max`. */
+/** Formats a path for display, such as `preApproved[0].max`. */
 export function dotted(path: YamlPath): string {
   return path
     .map((step) => (typeof step === 'number' ? `[${step}]` : `.${String(step)}`))

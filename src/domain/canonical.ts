@@ -1,6 +1,6 @@
 /**
- * JSON with sorted keys and no white space: equal values give equal text, whatever order they were built in.
- * `undefined` members are left out, as JSON does.
+ * Serialises to JSON with sorted keys and no whitespace, so that equal values give equal text regardless of key order.
+ * `undefined` properties are omitted, as in JSON.
  */
 export function canonical(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map((item) => canonical(item ?? null)).join(',')}]`;

@@ -1,6 +1,6 @@
 /**
- * The candidate that `word` was most likely meant to be, or `null` when none is near. Near: at most a third of its
- * letters wrong, missing, added or swapped with their neighbour.
+ * Returns the candidate that `word` is most likely a typo of, or `null` if none is close. A candidate is close if at
+ * most a third of the letters are wrong, missing, extra or transposed.
  */
 export function closest(word: string, candidates: readonly string[]): string | null {
   const ranked = candidates
@@ -12,7 +12,10 @@ export function closest(word: string, candidates: readonly string[]): string | n
   return ranked[0]?.candidate ?? null;
 }
 
-/** Optimal string alignment: how many letters must be replaced, left out, put in or swapped to make `a` into `b`. */
+/**
+ * Returns the optimal string alignment distance: the number of substitutions, deletions, insertions and transpositions
+ * that turn `a` into `b`.
+ */
 export function editDistance(a: string, b: string): number {
   let before: number[] = [];
   let above = Array.from({ length: b.length + 1 }, (_, i) => i);

@@ -1,6 +1,6 @@
 /**
- * Every error that a person can meet: what it means and what to do next. Codes are stable; `docs/errors.md` is made
- * from this table.
+ * Every user-facing error, with its meaning and next step. Codes are stable. `docs/errors.md` is generated from this
+ * table.
  */
 export const ERRORS = {
   MEDIC_INSTANCE_RUNNING: {
@@ -329,7 +329,10 @@ export const ERRORS = {
 
 export type ErrorCode = keyof typeof ERRORS;
 
-/** An error for people: code, the particular words, the next step (the registry's unless a better one is known). */
+/**
+ * A user-facing error with a code, a specific message and a next step. The next step defaults to the one in the
+ * registry.
+ */
 export class MedicError extends Error {
   override readonly name = 'MedicError';
   readonly code: ErrorCode;
@@ -342,7 +345,7 @@ export class MedicError extends Error {
   }
 }
 
-/** `CODE  what is wrong. What to do next.`, whatever the message looks like. */
+/** Formats any error on one line, as `CODE what is wrong. What to do next.` */
 export function errorLine({ code, message, next }: MedicError): string {
   const end = /[.?]$/.test(message) ? '' : '.';
   return `${code}  ${message}${end} ${next}`.replaceAll(/\n\s*/g, ' ').trimEnd();

@@ -1,10 +1,13 @@
 import { errorLine, MedicError } from './errors.js';
 
-/** One line of what `medic doctor` shows. `unreachable` makes the exit code 4, `fix` 3; the others may well be meant so. */
+/**
+ * One row of `medic doctor` output. `unreachable` sets exit code 4, and `fix` sets 3. The other states may be
+ * intentional.
+ */
 export interface Finding {
   readonly check: string;
   readonly state: 'ok' | 'fix' | 'unreachable' | 'not running' | 'absent' | 'busy';
-  /** What was seen, and for `fix` what to do about it. */
+  /** The observation, and for `fix` the suggested remedy. */
   readonly seen: string;
 }
 
@@ -12,7 +15,7 @@ export const ok = (check: string, seen: string): Finding => ({ check, state: 'ok
 export const fix = (check: string, seen: string): Finding => ({ check, state: 'fix', seen });
 export const unreachable = (check: string, seen: string): Finding => ({ check, state: 'unreachable', seen });
 
-/** What `look` says is in order; what it throws is `bad`. */
+/** Runs `look` and reports its result as `ok`. If it throws, reports the error with the state `bad`. */
 export async function check(
   name: string,
   look: () => string | Promise<string>,

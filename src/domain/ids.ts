@@ -1,15 +1,18 @@
 declare const brand: unique symbol;
 type Branded<Name extends string> = string & { readonly [brand]: Name };
 
-/** `tikv/42`: subject and number, as people type it. Its workflow is `ticket/tikv/42`. */
+/** A subject and number, as users type them, such as `tikv/42`. The workflow ID is `ticket/tikv/42`. */
 export type TicketId = Branded<'TicketId'>;
-/** `e12`: one observation of one ticket, allotted by the workflow. */
+/** ID of one observation in a ticket, such as `e12`. The workflow assigns it. */
 export type EvidenceId = Branded<'EvidenceId'>;
-/** `H1`: one hypothesis of one ticket. */
+/** ID of one hypothesis in a ticket, such as `H1`. */
 export type HypothesisId = Branded<'HypothesisId'>;
-/** A uuid; people see the proposal's number (`#2`). Never reused across a reset. */
+/** A UUID that is never reused after a reset. Users see the proposal's number (`#2`) instead. */
 export type ProposalId = Branded<'ProposalId'>;
-/** Name of a member of the subject, of a part of it, or of the whole: `tikv-2`, `pd-0`, `region-14`, `pd`, `cluster`. */
+/**
+ * Name of a subject's member, one of its parts, or the whole subject, such as `tikv-2`, `pd-0`, `region-14`, `pd` or
+ * `cluster`.
+ */
 export type Target = string;
 /** RFC 3339 with milliseconds, UTC. Sorts as text. */
 export type Instant = string;
@@ -19,22 +22,22 @@ export const evidenceId = (number: number): EvidenceId => `e${number}` as Eviden
 export const hypothesisId = (number: number): HypothesisId => `H${number}` as HypothesisId;
 export const proposalId = (uuid: string): ProposalId => uuid as ProposalId;
 
-/** Milliseconds of the epoch to an `Instant`. */
+/** Converts epoch milliseconds to an `Instant`. */
 export const instant = (epochMs: number): Instant => new Date(epochMs).toISOString();
 /** Milliseconds from `from` to `to`; negative when `to` is earlier. */
 export const between = (from: Instant, to: Instant): number => Date.parse(to) - Date.parse(from);
 
-/** `tikv` of `tikv/42`. */
+/** Returns a ticket's subject, such as `tikv` for `tikv/42`. */
 export const subjectOf = (ticket: TicketId): string => ticket.slice(0, ticket.lastIndexOf('/'));
 
-/** Whose service something is done to: an agent may act on one that is not its own. */
+/** Returns the subject that an action applies to, which may differ from the ticket's own. */
 export const actsOn = ({ ticket, subject }: { readonly ticket: TicketId; readonly subject?: string }): string =>
   subject ?? subjectOf(ticket);
 
 /** The workflow id of a ticket. */
 export const ticketWorkflowId = (ticket: TicketId): string => `ticket/${ticket}`;
 
-/** Splits `tikv/42`; `null` when it is not of that form. */
+/** Splits an ID such as `tikv/42`. Returns `null` if the text has another form. */
 export function parseTicketId(text: string): { subject: string; number: number } | null {
   const match = /^([a-z][a-z0-9-]*)\/([1-9][0-9]*)$/.exec(text);
   return match?.[1] && match[2] ? { subject: match[1], number: Number(match[2]) } : null;

@@ -1,26 +1,26 @@
-/** Which time table a subject runs by: `real` as services ship, `fast` on a stand-in whose thresholds are shorter. */
+/** A subject's timing profile: `real` for a service's defaults, or `fast` for a simulator with shorter thresholds. */
 export type ProfileName = 'real' | 'fast';
 
-/** How Medic looks at a subject; ms unless the name says otherwise. */
+/** Timings for monitoring a subject. Values are in ms unless the name says otherwise. */
 export interface WatchTimes {
-  /** Distance of two samples. */
+  /** Interval between samples. */
   readonly sampleMs: number;
-  /** Bad samples in a row before a violation is filed. */
+  /** Number of consecutive bad samples before a violation opens a ticket. */
   readonly graceSamples: number;
-  /** Fresh good samples in a row before a violation is cleared. */
+  /** Number of consecutive fresh, good samples before a violation clears. */
   readonly clearSamples: number;
-  /** Deadline of one request to a member. */
+  /** Timeout for one request to a member. */
   readonly requestMs: number;
-  /** Proof: this many healthy samples in a row ... */
+  /** Number of consecutive healthy samples that verification needs. */
   readonly proofSamples: number;
-  /** ... spread over at least this window ... */
+  /** Minimum time that those samples must span. */
   readonly proofWindowMs: number;
-  /** ... within this time after the act, else the proof is `unknown` or `unhealthy`. */
+  /** Time allowed for verification after the action. After that, the result is `unknown` or `unhealthy`. */
   readonly proofDeadlineMs: number;
-  /** How long a clear must hold before a ticket without any act closes itself. */
+  /** Time for which violations must stay clear before a ticket with no actions closes itself. */
   readonly stabilityMs: number;
-  /** How long a trial watches after the end of its ticket. */
+  /** Time for which a trial keeps observing after its ticket ends. */
   readonly holdMs: number;
-  /** How long the desk looks for a recurrence after a resolved ticket. */
+  /** Time after a resolved ticket in which the dispatcher detects recurrences. */
   readonly recurrenceMs: number;
 }

@@ -1,6 +1,6 @@
 /**
- * A short stable name for a text, 16 hex digits: two FNV-1a sums with different seeds. Workflows may not use a crypto
- * module; it only tells texts apart, it protects nothing.
+ * Returns a stable 16-digit hex hash, made of two FNV-1a sums with different seeds. Workflows cannot use a crypto
+ * module. The hash only distinguishes texts and provides no security.
  */
 export function shortHash(text: string): string {
   let one = 0x811c9dc5;

@@ -4,7 +4,7 @@ import type { Phase } from '../domain/ticket/phases.js';
 import type { Ticket } from '../domain/ticket/ticket.js';
 import type { TrailEvent } from '../domain/ticket/trail.js';
 
-/** The record on disk. `v` rises when a reader of the old form would misread the new one. */
+/** The on-disk record format. Increment `v` when a reader of the old format would misread the new one. */
 const ArchiveRecord = z.object({
   v: z.literal(1),
   ticket: z.custom<Ticket>((value) => typeof (value as Ticket | null)?.id === 'string'),
@@ -12,13 +12,13 @@ const ArchiveRecord = z.object({
   phase: z.custom<Phase>((value) => typeof value === 'string'),
   trail: z.custom<readonly TrailEvent[]>(Array.isArray),
   report: z.string(),
-  /** gzip in base64: a history shrinks to about a tenth. */
+  /** The history, gzipped and base64-encoded. This shrinks it to about 10% of its size. */
   historyGz: z.string().nullable(),
   run: z.string().optional(),
 });
 export type ArchiveRecord = z.infer<typeof ArchiveRecord>;
 
-/** Throws `MEDIC_ARCHIVE_UNREADABLE`, with the place that it was read from. */
+/** Parses an archive record. Throws `MEDIC_ARCHIVE_UNREADABLE`, naming the path that it was read from. */
 export function parseRecord(path: string, text: string): ArchiveRecord {
   try {
     return ArchiveRecord.parse(JSON.parse(text));

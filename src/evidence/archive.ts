@@ -12,49 +12,63 @@ import { closedRecordsIn } from './closed-records.js';
 import { objectsOf } from './home.js';
 import type { Objects } from './objects.js';
 
-/** A ticket that ended or was handed to a person, as it is kept for good, independent of how long Temporal keeps its history. */
+/**
+ * The permanent record of a ticket that ended or was handed to a person. It does not depend on Temporal's history
+ * retention.
+ */
 export interface ArchivedTicket {
-  /** Its last state. Its own trail is bounded; `trail` is whole. */
+  /** The ticket's last state. Its embedded timeline is truncated, while `trail` is complete. */
   readonly ticket: Ticket;
-  /** When this was recorded. */
+  /** Time at which this record was written. */
   readonly closedAt: Instant;
   readonly phase: Phase;
   readonly trail: readonly TrailEvent[];
-  /** Markdown, for people. */
+  /** Human-readable report in Markdown. */
   readonly report: string;
-  /** The workflow history as JSON text, ready to be replayed; `null` when it could not be fetched. */
+  /** The workflow history as replayable JSON text, or `null` if it could not be fetched. */
   readonly history: string | null;
-  /** The workflow run that came so far; absent in records of 0.1. A reset ticket ends again, in another run. */
+  /**
+   * ID of the workflow run that produced this record. Missing in records from version 0.1. A ticket that is reset ends
+   * again in another run.
+   */
   readonly run?: string;
 }
 
-/** What a list needs: everything but the history, which is by far the largest part. */
+/** An archived ticket as needed for listings. Omits the history, which is by far the largest part. */
 export type ArchivedSummary = Omit<ArchivedTicket, 'history'>;
 
-/** The archive of tickets; verbs that read fall back to it when Temporal does not know a ticket, or does not answer. */
+/** The ticket archive. Read-only commands fall back to it when Temporal does not know a ticket or is not responding. */
 export interface Archive {
   /**
-   * Writes record and report; harmless to repeat, the last one counts, unless it is open and the same run has ended: a late
-   * try. What another run had left is kept in `earlier/`. Returns the path of the report. Throws `MEDIC_DISK_FULL`; what was
-   * archived before is then as it was.
+   * Writes the record and the report, and returns the report's path. It is safe to repeat. The last write wins, except
+   * that a late retry cannot replace a closed record with an open one from the same run. A record from another run is
+   * preserved in `earlier/`.
+   *
+   * Throws `MEDIC_DISK_FULL`, leaving the previously archived data unchanged.
    */
   save(archived: ArchivedTicket): Promise<string>;
-  /** Puts how an earlier run of a ticket ended beside what is archived of it; one that is there stays as it is. */
+  /**
+   * Saves the final state of an earlier run alongside the ticket's current record. An earlier run that is already
+   * stored is left unchanged.
+   */
   saveEarlier(archived: ArchivedTicket): Promise<void>;
-  /** `null` when it was never archived. Throws `MEDIC_ARCHIVE_UNREADABLE`. */
+  /** Returns `null` if the ticket was never archived. Throws `MEDIC_ARCHIVE_UNREADABLE`. */
   load(id: TicketId): Promise<ArchivedTicket | null>;
-  /** The history of one run of a ticket, which may have gone on in others since; `null`: it is not here. */
+  /**
+   * Returns the history of one run of a ticket, which may since have continued in other runs. Returns `null` if it is
+   * not archived.
+   */
   historyOf(id: TicketId, run: string): Promise<string | null>;
-  /** Of all tickets in it, in the same order as `list`, without reading them. */
+  /** Returns the IDs of all archived tickets in the same order as `list`, without reading the records. */
   ids(): Promise<TicketId[]>;
-  /** By subject, then by number. Throws `MEDIC_ARCHIVE_UNREADABLE`. */
+  /** Lists all archived tickets, sorted by subject and then by number. Throws `MEDIC_ARCHIVE_UNREADABLE`. */
   list(): Promise<ArchivedSummary[]>;
   /**
-   * Those that were open when they were written, in the same order, without those that are `known` from elsewhere. What was closed
-   * is not read again until another run of it is archived.
+   * Lists the tickets that were open when they were archived, in the same order as `list`, excluding those in `known`.
+   * A closed ticket is not read again until another run of it is archived.
    */
   listOpen(known?: Promise<ReadonlySet<TicketId>>): Promise<ArchivedSummary[]>;
-  /** One above the highest archived number of this subject; 1 when there is none. */
+  /** Returns the subject's highest archived ticket number plus one, or 1 if there is none. */
   nextNumber(subject: string): Promise<number>;
 }
 
@@ -62,14 +76,16 @@ const READS_AT_ONCE = 32;
 const TICKETS = 'tickets';
 const EARLIER = `${TICKETS}/earlier`;
 
-/** Keeps `tickets/<subject>-<n>.json` (all of it) and `<subject>-<n>.md` (the report). */
+/**
+ * Creates an archive that stores `tickets/<subject>-<n>.json` (the full record) and `<subject>-<n>.md` (the report).
+ */
 export function createArchive({ home }: { readonly home: string }): Archive {
   const objects = objectsOf(home);
 
   async function keepEarlier(before: ArchiveRecord): Promise<void> {
     const { id } = before.ticket;
     const earlier = earlierName(before);
-    // Second names, which take no space: until the new record is written whole, the old one is still found.
+    // Links take no space, and leave the old record readable until the new one is completely written.
     await objects.link(`${nameOf(id)}.md`, `${earlier}.md`);
     await objects.link(recordOf(id), `${earlier}.json`);
   }
@@ -85,7 +101,7 @@ export function createArchive({ home }: { readonly home: string }): Archive {
     return report;
   }
 
-  /** The record comes last: whoever finds it finds the report too. */
+  /** Writes the record last, so that a reader who finds the record also finds the report. */
   async function write(name: string, archived: ArchivedTicket): Promise<void> {
     await objects.write(`${name}.md`, archived.report);
     await objects.write(`${name}.json`, await toRecord(archived));
@@ -109,12 +125,13 @@ export function createArchive({ home }: { readonly home: string }): Archive {
   const ids = async () => inOrder(await allIds());
 
   return {
-    // A ticket may end while its hand-over is still being written, and what was found before must still hold.
+    // Serialize saves. A ticket may end while its handoff is still being written, and the record read at the start of a
+    // save must still be current.
     save: (archived) => oneByOne(() => save(archived)),
 
     async saveEarlier(archived) {
       const { ticket, run } = archived;
-      // Of an open ticket that was imported its present run is here as it was then; it went on.
+      // If the ticket was imported while open, this run is its current record and may have progressed since.
       const isPresent = run !== undefined && (await readRecord(objects, recordOf(ticket.id)))?.run === run;
       if (isPresent) return void (await oneByOne(() => save(archived)));
       if (run !== undefined && (await historyOf(ticket.id, run)) !== null) return;
@@ -153,7 +170,8 @@ export function createArchive({ home }: { readonly home: string }): Archive {
       const readOpen = async (id: TicketId): Promise<ArchivedSummary[]> => {
         const record = await readRecord(objects, recordOf(id));
         if (record && !isClosed(record.phase)) return [summary(record)];
-        // It has its second name before another run takes its place.
+        // A record is linked into `earlier/` before another run replaces it, so do not cache it as closed once that
+        // link exists.
         if (record && `${EARLIER}/${before.get(plainName(id))}` !== `${earlierName(record)}.json`) ended.push(id);
         return [];
       };
@@ -175,7 +193,7 @@ export function createArchive({ home }: { readonly home: string }): Archive {
 
 const plainName = (id: TicketId): string => id.replace('/', '-');
 
-/** Without its ending, as all names here. */
+/** Returns the object name without a file extension. */
 const nameOf = (id: TicketId): string => `${TICKETS}/${plainName(id)}`;
 
 const recordOf = (id: TicketId): string => `${nameOf(id)}.json`;
@@ -202,12 +220,12 @@ const summary = ({ v: _v, historyGz: _history, ...rest }: ArchiveRecord): Archiv
 async function readRecord(objects: Objects, name: string): Promise<ArchiveRecord | null> {
   const content = await objects.read(name);
   if (content === null) return null;
-  // Loaded by who reads one: a list mostly needs none.
+  // Imported lazily, because a listing usually reads no records.
   const { parseRecord } = await import('./archive-record.js');
   return parseRecord(objects.placeOf(name), content.toString('utf8'));
 }
 
-/** The newest of the earlier runs of each ticket, by its plain name. */
+/** Maps each ticket's plain name to the file of its most recent earlier run. */
 const lastOfEach = (earlier: readonly string[]): ReadonlyMap<string, string> =>
   new Map(
     earlier
@@ -216,13 +234,15 @@ const lastOfEach = (earlier: readonly string[]): ReadonlyMap<string, string> =>
       .map((name) => [name.slice(0, name.indexOf('.')), name]),
   );
 
-/** The last hyphen separates the number: a subject may have hyphens of its own. */
+/**
+ * Parses a ticket ID from a file name. The number follows the last hyphen, because subject names may contain hyphens.
+ */
 function idOf(name: string): TicketId[] {
   const match = /^([a-z][a-z0-9-]*)-([1-9][0-9]*)\.json$/.exec(name);
   return match?.[1] && match[2] ? [ticketId(match[1], Number(match[2]))] : [];
 }
 
-/** By subject, then by number; each id is taken apart once, as there may be ten thousand. */
+/** Sorts by subject and then by number. Each ID is parsed only once, since there may be ten thousand. */
 function inOrder(ids: readonly TicketId[]): TicketId[] {
   const parts = ids.map((id) => ({ id, ...(parseTicketId(id) ?? { subject: '', number: 0 }) }));
   return parts

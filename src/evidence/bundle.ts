@@ -6,14 +6,14 @@ import { MedicError } from '../domain/errors.js';
 import type { ArchivedTicket } from './archive.js';
 import type { EvidenceStore } from './store.js';
 
-/** One ticket in one file: everything that is needed to read, replay and rethink it elsewhere. */
+/** One ticket in a single file, with everything needed to read it, replay it and rerun its reasoning elsewhere. */
 export interface Bundle {
   readonly archived: ArchivedTicket;
-  /** Histories of the runs that it continues, the oldest first. Absent: there are none. */
+  /** Histories of the ticket's preceding runs, oldest first. Omitted if there are none. */
   readonly earlier?: readonly string[];
-  /** Bodies of evidence and conversations, by hash. */
+  /** Evidence bodies and conversations, by hash. */
   readonly bodies: ReadonlyMap<string, string>;
-  /** Hashes of the files that were in force when it was exported, by name. */
+  /** Hashes of the files that were in effect at export time, by name. */
   readonly content: Readonly<Record<string, string>>;
 }
 
@@ -31,8 +31,8 @@ interface Around extends Pick<Bundle, 'earlier' | 'content'> {
 }
 
 /**
- * Gathers every body that the record or its histories name. Which are named is read off them, so that nothing is forgotten
- * when a new kind of event refers to one.
+ * Collects every body that the record or its histories reference. References are found by scanning for hashes, so new
+ * event types are covered automatically.
  */
 export async function gather(archived: ArchivedTicket, { store, ...rest }: Around): Promise<Bundle> {
   const histories = [...(rest.earlier ?? []), archived.history ?? ''];
@@ -44,7 +44,7 @@ export async function gather(archived: ArchivedTicket, { store, ...rest }: Aroun
 
 const hashesIn = (text: string): readonly string[] => text.match(/\b[0-9a-f]{64}\b/g) ?? [];
 
-/** Temporal writes what a workflow was told, and what it asked, in base64. */
+/** Decodes the payloads in a history. Temporal stores workflow inputs and outputs in base64. */
 const payloadsIn = (history: string): string =>
   [...history.matchAll(/"data":\s*"([^"]*)"/g)]
     .map(([, data = '']) => Buffer.from(data, 'base64').toString())
@@ -62,7 +62,7 @@ export async function packBundle({ archived, earlier = [], bodies, content }: Bu
   return promisify(gzip)(JSON.stringify(written));
 }
 
-/** @throws MedicError `MEDIC_BUNDLE_UNREADABLE`, also when a body does not match its hash */
+/** @throws MedicError `MEDIC_BUNDLE_UNREADABLE` if the bundle cannot be parsed or a body does not match its hash. */
 export async function unpackBundle(bytes: Uint8Array, source: string): Promise<Bundle> {
   const { archived, earlier, bodies, content } = await parse(bytes, source);
   for (const [sha256, body] of Object.entries(bodies)) {
@@ -82,7 +82,7 @@ async function parse(bytes: Uint8Array, source: string): Promise<z.infer<typeof 
 
 const MOST_BYTES = 256 * 1024 ** 2;
 
-/** Browsers and mail programs unpack a `.gz` on its way. */
+/** Also accepts uncompressed input, because browsers and mail clients may decompress a `.gz` file in transit. */
 async function unpacked(bytes: Uint8Array): Promise<string> {
   const isPacked = bytes[0] === 0x1f && bytes[1] === 0x8b;
   const plain = isPacked ? await promisify(gunzip)(bytes, { maxOutputLength: MOST_BYTES }) : bytes;

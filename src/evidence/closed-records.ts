@@ -1,11 +1,17 @@
 import type { Objects } from './objects.js';
 
-/** Which tickets of an archive are known to be closed, by id, and after which earlier run: only another run opens one again. */
+/**
+ * Archived tickets that are known to be closed. Maps each ID to the ticket's latest earlier run at that time, because
+ * only a new run can reopen a ticket.
+ */
 export type ClosedRecords = ReadonlyMap<string, string>;
 
 const NAME = 'cache/closed-tickets.json';
 
-/** What stands beside an archive, so that ten thousand closed tickets are not read for the few that are open, by whomever. */
+/**
+ * A cache stored beside the archive and shared by all readers. It avoids reading ten thousand closed tickets to find
+ * the few open ones.
+ */
 export const closedRecordsIn = (objects: Objects) => ({
   async read(): Promise<ClosedRecords> {
     try {
@@ -14,7 +20,10 @@ export const closedRecordsIn = (objects: Objects) => ({
       return new Map();
     }
   },
-  /** Who may only read looks at them again, as do all for whom somebody else wrote at the same time. */
+  /**
+   * Writes the cache, ignoring errors. With read-only access, or after a concurrent write, the closed tickets are
+   * simply read again.
+   */
   write: (closed: ClosedRecords): Promise<void> =>
     objects.write(NAME, JSON.stringify(Object.fromEntries(closed))).catch(() => undefined),
 });

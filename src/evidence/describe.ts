@@ -6,29 +6,29 @@ import type { Redacted } from '../domain/text/redact.js';
 import { redact } from '../domain/text/redact.js';
 import type { EvidenceStore } from './store.js';
 
-/** What was asked and what came back, as it was received: nothing is redacted yet. */
+/** A request and its raw response, before redaction. */
 export interface Observation {
   readonly id: EvidenceId;
   readonly at: Instant;
   readonly host: string;
-  /** `null` for a picture of the subject. */
+  /** `null` for an observation of the cluster state. */
   readonly call: Call | null;
-  /** Exit code or HTTP status; `null` when nothing answered. */
+  /** Exit code or HTTP status, or `null` if there was no response. */
   readonly exit: number | null;
   readonly durationMs: number;
   readonly body: string;
-  /** What a good answer says in one line, by the subject's word; absent: its first line stands for it. */
+  /** The subject's one-line summary of a successful response. Defaults to the first line of the response. */
   readonly says?: string;
-  /** What matters in a long answer, by the subject's word; absent: its beginning and its end. */
+  /** The subject's excerpt of the relevant part of a long response. Defaults to the start and end of the response. */
   readonly excerpt?: string;
-  /** Where a person sees the same. */
+  /** Link to where a user can see the same data. */
   readonly seenAt?: string;
   readonly failure?: string;
 }
 
 export interface DescribeDeps {
   readonly store: EvidenceStore;
-  /** Values to be masked wherever they turn up; see `ownSecrets`. */
+  /** Values to mask wherever they appear. See `ownSecrets`. */
   readonly known: readonly string[];
 }
 
@@ -37,8 +37,8 @@ const MAX_LINK = 2_000;
 const MAX_EXCERPT_BYTES = 1024;
 
 /**
- * Turns an observation into the record that history carries. Everything is redacted first, the call included; the
- * whole body goes to the store, the record keeps its ends and one line about it.
+ * Converts an observation into the evidence record kept in workflow history. Everything, including the call, is
+ * redacted first. The full body goes to the store, and the record keeps its start, its end and a one-line summary.
  */
 export async function describeEvidence(seen: Observation, { store, known }: DescribeDeps): Promise<Evidence> {
   const clean = (text: string) => redact(text, { known });
@@ -57,20 +57,23 @@ export async function describeEvidence(seen: Observation, { store, known }: Desc
     ...ends(seen.excerpt === undefined ? laidOut(body.text) : clean(seen.excerpt).text, MAX_EXCERPT_BYTES),
     ...(await store.put(body.text)),
     redactions: body.redactions + (failure?.redactions ?? 0) + (call?.redactions ?? 0),
-    // A picture is typed facts of our own clients; an answer is whatever the other side wrote.
+    // Cluster state is typed data from Medic's own clients. A query response is arbitrary text from the remote side.
     tainted: seen.call !== null,
     ...(seen.seenAt && { seenAt: clean(seen.seenAt).text.slice(0, MAX_LINK) }),
     ...(failure && { failure: failure.text }),
   };
 }
 
-/** Long JSON without its indentation, an element a line, so that more of it is shown and nothing ends inside of a value. */
+/**
+ * Reformats long JSON without indentation and with one element per line, so that an excerpt shows more and does not end
+ * inside a value.
+ */
 function laidOut(body: string): string {
   if (body.length <= MAX_EXCERPT_BYTES || !isIndented(body)) return body;
   return body.replace(/\n\s*/g, '').replace(/([}\]]),(?=["{[])/g, '$1,\n');
 }
 
-/** As PD and most tools print it. */
+/** Detects pretty-printed JSON, as PD and most tools produce it. */
 const isIndented = (body: string): boolean => /^\s*[[{]\s*\n/.test(body);
 
 function cleanCall(call: Call, clean: (text: string) => Redacted): { call: Call; redactions: number } {
@@ -86,7 +89,10 @@ function cleanCall(call: Call, clean: (text: string) => Redacted): { call: Call;
   };
 }
 
-/** `tikv-2 exited 137, died`, `exit 1: no such node (+3 lines)`, `HTTP 503: no leader`, `no answer: connect ECONNREFUSED`. */
+/**
+ * Builds a one-line summary, such as `tikv-2 exited 137, died`, `exit 1: no such node (+3 lines)`, `HTTP 503: no
+ * leader` or `no answer: connect ECONNREFUSED`.
+ */
 function summary({
   call,
   exit,
@@ -103,7 +109,7 @@ function summary({
   if (says !== undefined && !failure) return says;
   const outcome = call.kind === 'shell' ? `exit ${exit}` : `HTTP ${exit}`;
   const trouble = failure ? ` (${failure})` : '';
-  // The count of lines must survive the cut of a long first line.
+  // The line count must remain visible when a long first line is truncated.
   const room = MAX_LINE - outcome.length - trouble.length - more.length - 2;
   return `${outcome}${trouble}: ${oneLine(said, Math.max(room, 20))}${more}`;
 }

@@ -3,7 +3,7 @@ import { MedicError } from '../domain/errors.js';
 import { objectsOf } from './home.js';
 import type { EvidenceStore } from './store.js';
 
-/** Keeps each body as an object of its own: `evidence/ab/cdef...`, named by its SHA-256. */
+/** Creates a store that saves each body as a separate object named by its SHA-256: `evidence/ab/cdef...`. */
 export function createFileStore({ home }: { readonly home: string }): EvidenceStore {
   const objects = objectsOf(home);
 
@@ -12,7 +12,7 @@ export function createFileStore({ home }: { readonly home: string }): EvidenceSt
       const content = Buffer.from(body);
       const sha256 = hash(content);
       const name = nameOf(sha256);
-      // Contents are compared, so that putting a body again mends a damaged one.
+      // Compare contents, so that storing a body again repairs a corrupted copy.
       if (!(await objects.read(name))?.equals(content)) await objects.write(name, content);
       return { sha256, bytes: content.length };
     },
@@ -38,5 +38,5 @@ const nameOf = (sha256: string): string => `evidence/${sha256.slice(0, 2)}/${sha
 
 const hash = (content: Buffer): string => createHash('sha256').update(content).digest('hex');
 
-/** Also keeps a hash that comes from a message from naming a file elsewhere. */
+/** Validates a hash. This also prevents path traversal through a hash taken from a message. */
 const isHash = (text: string): boolean => /^[0-9a-f]{64}$/.test(text);

@@ -4,7 +4,9 @@ import { dirname, join } from 'node:path';
 import type { Objects } from './objects.js';
 import { sayingFull, syncFolder, writeAtomically } from './write-atomically.js';
 
-/** Objects as files below a folder, which several machines may share. Only their owner may read them. */
+/**
+ * Stores objects as files under a folder, which several machines may share. The files are readable only by their owner.
+ */
 export function openFolder(folder: string): Objects {
   const placeOf = (name: string) => join(folder, name);
   return {
@@ -26,13 +28,13 @@ export function openFolder(folder: string): Objects {
   };
 }
 
-/** A hard link to a finished file: it is there with all it says, or not at all. */
+/** Creates a file atomically by hard-linking a fully written draft. Returns false if the file already exists. */
 async function createFile(path: string, content: string | Uint8Array): Promise<boolean> {
   const draft = join(dirname(path), `.${randomUUID()}.new`);
   try {
     await writeAtomically(draft, content);
     const isFirst = await link(draft, path).then(() => true, falseIfThere);
-    // What a power cut takes back could be created a second time.
+    // Without this sync, a power failure could lose the file and let it be created a second time.
     await syncFolder(dirname(path));
     return isFirst;
   } finally {

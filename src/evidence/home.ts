@@ -5,16 +5,19 @@ import { openFolder } from './folder.js';
 import type { Objects } from './objects.js';
 import { bucketOf, openBucket } from './s3.js';
 
-/** What lies in a home, wherever that is: in itself, or in the store that it shares with the homes of other workers. */
+/**
+ * Opens the object store of a home directory: either the directory itself or the store that it shares with other
+ * workers.
+ */
 export function objectsOf(home: string): Objects {
   const shared = sharedStoreOf(home);
   return shared === null ? openFolder(home) : openStore(shared);
 }
 
-/** In the home of a worker that shares its store: where that is. */
+/** File in a worker's home directory that contains the location of the shared store. */
 export const STORE_FILE = 'store';
 
-/** `null`: the home shares nothing. */
+/** Returns the location of the shared store, or `null` if the home directory does not use one. */
 export function sharedStoreOf(home: string): string | null {
   try {
     return readFileSync(join(home, STORE_FILE), 'utf8').trim();
@@ -23,7 +26,7 @@ export function sharedStoreOf(home: string): string | null {
   }
 }
 
-/** A folder that all workers see under this name, or a bucket. Throws `MEDIC_WORKER_SETUP`. */
+/** Opens a bucket, or a folder that all workers see at the same path. Throws `MEDIC_WORKER_SETUP`. */
 export function openStore(place: string): Objects {
   if (isAbsolute(place)) return openFolder(place);
   const bucket = bucketOf(place, process.env);

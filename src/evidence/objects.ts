@@ -1,19 +1,30 @@
 /**
- * Where everything lies that outlives a worker: named objects, each of them there whole or not at all. Names are paths like
- * `tickets/tikv-42.json`. All may throw `MEDIC_STORE_UNREACHABLE`.
+ * Storage for all data that outlives a worker. Objects are written atomically and named by paths such as
+ * `tickets/tikv-42.json`. Every operation may throw `MEDIC_STORE_UNREACHABLE`.
  */
 export interface Objects {
-  /** `null`: there is none. */
+  /** Returns `null` if the object does not exist. */
   read(name: string): Promise<Buffer | null>;
   has(name: string): Promise<boolean>;
-  /** Takes the place of what was there; kept for good when it returns. Throws `MEDIC_DISK_FULL`; the old content then stands. */
+  /**
+   * Replaces any existing content. The write is durable once this returns. Throws `MEDIC_DISK_FULL`, leaving the old
+   * content in place.
+   */
   write(name: string, content: string | Uint8Array): Promise<void>;
-  /** Writes it unless there is one: of all who try it at the same time, on whatever machine, one gets `true`. */
+  /**
+   * Writes the object only if it does not exist. Exactly one of several concurrent callers gets `true`, even across
+   * machines.
+   */
   create(name: string, content: string | Uint8Array): Promise<boolean>;
-  /** The same content under a second name, unless there is one of either; takes no space where that is possible. */
+  /**
+   * Makes the same content available under a second name, without copying it where possible. Does nothing if the source
+   * is missing or the second name exists.
+   */
   link(name: string, second: string): Promise<void>;
-  /** Last parts of the names directly below `folder`; none when there is no such folder. */
+  /**
+   * Lists the base names of the entries directly under `folder`. Returns an empty list if the folder does not exist.
+   */
   list(folder: string): Promise<string[]>;
-  /** Where it is, for a person. */
+  /** Returns the object's location, for display. */
   placeOf(name: string): string;
 }

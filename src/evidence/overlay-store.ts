@@ -3,8 +3,8 @@ import { MedicError } from '../domain/errors.js';
 import type { EvidenceStore } from './store.js';
 
 /**
- * A store whose new bodies stay in memory: for looking at another world than the one that was recorded. What it was
- * not given itself is read from the store below; `null`: there is none.
+ * Creates a store that keeps new bodies in memory, for exploring scenarios that differ from the recorded one. Other
+ * bodies are read from `below`, unless it is `null`.
  */
 export function createOverlayStore({
   bodies = new Map(),

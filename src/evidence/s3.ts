@@ -7,20 +7,21 @@ import type { Objects } from './objects.js';
 
 type Env = Readonly<Record<string, string | undefined>>;
 
-/** A place in a store with an S3 API. */
+/** A location in an S3-compatible store. */
 export interface Bucket {
   readonly bucket: string;
-  /** Begins the name of each object; empty or with a slash at its end. */
+  /** Prefix of every object name. It is either empty or ends with a slash. */
   readonly prefix: string;
   readonly endpoint: string;
   readonly region: string;
-  /** Names that are asked for at once. Absent: as many as the store gives, mostly 1,000. */
+  /** Number of names requested per page. Defaults to the store's limit, usually 1,000. */
   readonly pageSize?: number;
 }
 
 /**
- * Reads `s3://bucket/prefix?endpoint=http://10.0.1.7:8333&region=eu-west-1`; `null`: it is none. What is left out stands in
- * AWS_ENDPOINT_URL and AWS_REGION, as for other programs, or is AWS's own.
+ * Parses a URL such as `s3://bucket/prefix?endpoint=http://10.0.1.7:8333&region=eu-west-1`. Returns `null` if the text
+ * is not an S3 URL. Omitted values come from AWS_ENDPOINT_URL and AWS_REGION, as in other tools, and otherwise from the
+ * AWS defaults.
  */
 export function bucketOf(text: string, env: Env): Bucket | null {
   const url = URL.canParse(text) ? new URL(text) : null;
@@ -41,14 +42,14 @@ export function bucketOf(text: string, env: Env): Bucket | null {
 }
 
 /**
- * Objects in a bucket, with the keys of AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN. Nobody else is asked
- * for keys.
+ * Stores objects in a bucket. Credentials come only from AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and
+ * AWS_SESSION_TOKEN.
  */
 export function openBucket({ bucket, prefix, endpoint, region, pageSize }: Bucket, env: Env): Objects {
   const placeOf = (name: string) => `s3://${bucket}/${prefix}${name}`;
   const pathOf = (name: string) => `${prefix}${name}`.split('/').map(encodeURIComponent).join('/');
 
-  /** Statuses in `answers` are for the caller; any other one is an error. */
+  /** Sends a request. Returns the response if its status is listed in `answers`, and throws otherwise. */
   async function ask(name: string, { path = pathOf(name), answers, ...request }: Ask): Promise<Answer> {
     const url = `${endpoint}/${bucket}/${path}`;
     const answer = await insist(() => send(url, request)).catch((error: Error) => {
@@ -108,7 +109,7 @@ interface Ask {
   readonly method?: 'GET' | 'HEAD' | 'PUT';
   readonly body?: string | Uint8Array;
   readonly headers?: Readonly<Record<string, string>>;
-  /** Below the bucket; absent: the object's. */
+  /** Path within the bucket. Defaults to the object's path. */
   readonly path?: string;
   readonly answers: readonly number[];
 }
@@ -120,10 +121,13 @@ interface Answer {
 
 const ANSWER_MS = 15_000;
 const PAUSES_MS = [100, 400];
-/** Two create the same object at this moment, and which of them did is not known yet. */
+/** HTTP status for two concurrent creates of the same object, when the winner is not yet known. */
 const UNDECIDED = 409;
 
-/** Such a store asks its clients to come again now and then. A `create` that comes again may find itself, and says `false`. */
+/**
+ * Retries transient failures, which S3 stores expect clients to do. A retried `create` may find its own first attempt
+ * and return `false`.
+ */
 async function insist(send: () => Promise<Answer>): Promise<Answer> {
   for (const pauseMs of PAUSES_MS) {
     const answer = await send().catch((error: unknown) => {
@@ -145,11 +149,11 @@ function keysIn({ AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN }:
   };
 }
 
-/** The texts of all elements of one name that hold nothing but text. */
+/** Returns the text of all XML elements that have this name and contain only text. */
 const textsOf = (xml: string, element: string): string[] =>
   [...xml.matchAll(new RegExp(`<${element}>([^<]*)</${element}>`, 'g'))].map(([, text = '']) => text);
 
-/** Of a store without space. */
+/** HTTP status for a store that is out of space. */
 const NO_SPACE = 507;
 
 function refused(place: string, { status, body }: Answer): MedicError {

@@ -9,24 +9,27 @@ import { objectsOf, sharedStoreOf } from './home.js';
 import type { Objects } from './objects.js';
 import { sayingFull } from './write-atomically.js';
 
-/** One line of the journal: a granted reservation, or what became of one. */
+/** One journal entry: a granted reservation or its settlement. */
 export type Spending =
   | { readonly at: Instant; readonly reserved: Reservation }
   | { readonly at: Instant; readonly settled: Settlement };
 
-/** What paid calls cost, on disk, apart from Temporal: a demo begins with an empty database and must not get new money. */
+/**
+ * Records the cost of paid calls on disk, outside Temporal. A demo starts with an empty database, which must not reset
+ * the budget.
+ */
 export interface SpendingJournal {
-  /** On disk when it returns. Throws `MEDIC_DISK_FULL`. */
+  /** The entry is on disk when this returns. Throws `MEDIC_DISK_FULL`. */
   write(spending: Spending): Promise<void>;
-  /** Of the month of `now` and the one before, in the order in which it was written. */
+  /** Returns the entries for the month of `now` and the previous month, in the order they were written. */
   read(now: Instant): Promise<readonly Spending[]>;
 }
 
-/** Of all workers that share the store of this home. */
+/** Creates the spending journal, which is common to all workers that share this home directory's store. */
 export const createSpendingJournal = ({ home }: { readonly home: string }): SpendingJournal =>
   sharedStoreOf(home) === null ? journalInLines(home) : journalInObjects(objectsOf(home));
 
-/** Keeps `spending/2026-11/<time>-<random>.json`, one for each spending: nobody can add lines to an object. */
+/** Stores each entry as its own `spending/2026-11/<time>-<random>.json`, because objects cannot be appended to. */
 function journalInObjects(objects: Objects): SpendingJournal {
   const turns = inTurns(READS_AT_ONCE);
   const folderOf = (month: string) => `spending/${month}`;
@@ -47,7 +50,10 @@ function journalInObjects(objects: Objects): SpendingJournal {
 
 const READS_AT_ONCE = 32;
 
-/** Keeps `<home>/spending/2026-11.jsonl`. A last line that a crash cut off is left out: its call was never sent. */
+/**
+ * Stores entries in `<home>/spending/2026-11.jsonl`. A last line truncated by a crash is ignored, because its call was
+ * never sent.
+ */
 function journalInLines(home: string): SpendingJournal {
   const folder = join(home, 'spending');
   const fileOf = (month: string) => join(folder, `${month}.jsonl`);
@@ -69,7 +75,7 @@ function journalInLines(home: string): SpendingJournal {
   };
 }
 
-/** After a line that a crash or a full disk cut off; what follows it must not be lost, too. */
+/** Returns a newline if a crash or a full disk truncated the last line, so that the next entry is not lost as well. */
 async function lineBreak(file: string): Promise<string> {
   const text = await textOf(file);
   return text === '' || text.endsWith('\n') ? '' : '\n';

@@ -1,17 +1,20 @@
 /**
- * Where the bodies of evidence live: transcripts, command outputs, HTTP answers, all redacted before they get here.
- * Addressed by content, so a retried activity stores nothing twice and a hash in history is enough to find the body.
+ * Stores evidence bodies: transcripts, command output and HTTP responses, all already redacted. The store is
+ * content-addressed, so a retried activity creates no duplicates and a hash in the history is enough to find a body.
  */
 export interface EvidenceStore {
-  /** Stores a body; harmless to repeat. Text is stored as UTF-8. */
+  /** Stores a body. This is idempotent. Text is stored as UTF-8. */
   put(body: string | Uint8Array): Promise<Stored>;
-  /** The body as text. Throws `MEDIC_EVIDENCE_MISSING` and, if it no longer matches its hash, `MEDIC_EVIDENCE_CORRUPT`. */
+  /**
+   * Returns the body as text. Throws `MEDIC_EVIDENCE_MISSING`, or `MEDIC_EVIDENCE_CORRUPT` if the body no longer
+   * matches its hash.
+   */
   get(sha256: string): Promise<string>;
-  /** Is there a body under this hash? Says nothing about whether it is intact. */
+  /** Checks whether a body with this hash exists. Does not verify its integrity. */
   has(sha256: string): Promise<boolean>;
 }
 
-/** Address of a stored body: lower-case hexadecimal hash and size in bytes. */
+/** Address of a stored body: its hash in lower-case hexadecimal, and its size in bytes. */
 export interface Stored {
   readonly sha256: string;
   readonly bytes: number;

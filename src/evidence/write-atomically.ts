@@ -4,15 +4,16 @@ import { dirname, join } from 'node:path';
 import { MedicError } from '../domain/errors.js';
 
 /**
- * Writes a file so that a reader, or a crash at any moment, finds the old content or the new one, never a part. It is
- * on disk when this returns. Folders are made as needed; only the owner may read them, as evidence can be confidential.
+ * Writes a file atomically. A reader sees either the old or the new content, even after a crash. The file is on disk
+ * when this returns. Missing folders are created and are readable only by the owner, since evidence can be
+ * confidential.
  *
- * @throws MedicError `MEDIC_DISK_FULL`; nothing of the new content is left behind
+ * @throws MedicError `MEDIC_DISK_FULL`. None of the new content is left behind.
  */
 export const writeAtomically = (path: string, content: string | Uint8Array): Promise<void> =>
   sayingFull(path, () => replace(path, content));
 
-/** What `work` gives. Throws `MEDIC_DISK_FULL` where it fails for want of space for this file. */
+/** Runs `work` and returns its result. Converts an out-of-space error into `MEDIC_DISK_FULL` for this file. */
 export async function sayingFull<T>(path: string, work: () => Promise<T>): Promise<T> {
   try {
     return await work();
@@ -23,7 +24,7 @@ export async function sayingFull<T>(path: string, work: () => Promise<T>): Promi
   }
 }
 
-/** Of the disk, or of what its owner may use of it. */
+/** Error codes for a full disk and an exceeded quota. */
 const NO_SPACE = ['ENOSPC', 'EDQUOT'];
 
 async function replace(path: string, content: string | Uint8Array): Promise<void> {
@@ -50,7 +51,7 @@ async function writeThrough(path: string, content: string | Uint8Array): Promise
   }
 }
 
-/** A rename is durable only once its folder is. */
+/** Syncs a folder to disk. A rename is durable only after its folder has been synced. */
 export async function syncFolder(folder: string): Promise<void> {
   const handle = await open(folder, 'r');
   try {

@@ -2,11 +2,11 @@ import type { Host, Outcome } from './host.js';
 
 export interface Collected {
   readonly outcome: Outcome;
-  /** Standard output and error in one, up to `maxBytes`. */
+  /** Combined stdout and stderr, up to `maxBytes`. */
   readonly output: string;
 }
 
-/** Runs a command and keeps all of its output, up to a limit, for evidence and for answers that are parsed. */
+/** Runs a command and collects its output up to a limit, for use as evidence or for parsing. */
 export async function collect(
   host: Host,
   { command, timeoutMs, maxBytes }: { readonly command: string; readonly timeoutMs: number; readonly maxBytes: number },
@@ -20,7 +20,7 @@ export async function collect(
   return { outcome, output: Buffer.concat(chunks).toString('utf8') };
 }
 
-/** Why there is no exit code to go by, in words; `null` when there is one. */
+/** Explains why the command has no usable exit code, or returns `null` if it has one. */
 export function whyNoExit({ failure, exceeded, timedOut, canceled, exitCode, signal }: Outcome): string | null {
   if (failure !== null) return failure;
   if (exceeded !== null) return EXCEEDED[exceeded];

@@ -1,6 +1,8 @@
 import { type Host, NOTHING_RAN } from './host.js';
 
-/** Runs nothing and says so: for showing what would happen. `record` gets every command that was asked for. */
+/**
+ * Creates a host that reports what it would run, without running anything. `record` receives every requested command.
+ */
 export function createDryRunHost({ name, record }: { name: string; record: (command: string) => void }): Host {
   return {
     name,

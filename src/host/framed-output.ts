@@ -1,16 +1,16 @@
-/** How a command ended, as its supervisor tells it. */
+/** A command's exit status, as reported by its supervisor. */
 export interface FramedEnd {
   readonly code: number;
   readonly why: string;
   readonly leftover: boolean;
 }
 
-/** What is kept of a greeting: the last words say why nothing followed. */
+/** Number of bytes kept from the end of the login banner. Its last lines explain why no output followed. */
 const GREETING_BYTES = 4_096;
 
 /**
- * Takes the output of a command out of what its way adds to it: a host may greet with anything, empty lines too, before a line that
- * is `mark`; behind the output stands `mark CODE WHY LEFTOVER` in a line of its own.
+ * Extracts a command's output from the text that the transport adds around it. A host may print any banner, including
+ * empty lines, before the line `mark`. The output is followed by `mark CODE WHY LEFTOVER` on a line of its own.
  */
 export class FramedOutput {
   readonly #mark: string;
@@ -19,7 +19,7 @@ export class FramedOutput {
   #hasBegun = false;
   #end: FramedEnd | null = null;
 
-  /** @param take - gets the output as it comes */
+  /** @param take - Receives the output as it arrives. */
   constructor({ mark, take }: { readonly mark: string; readonly take: (output: Buffer) => void }) {
     this.#mark = mark;
     this.#take = take;
@@ -29,12 +29,12 @@ export class FramedOutput {
     return this.#hasBegun;
   }
 
-  /** `null` while it runs, and when the way was cut. */
+  /** `null` while the command is running, or if the connection was lost. */
   get end(): FramedEnd | null {
     return this.#end;
   }
 
-  /** What was said in place of an output. */
+  /** The text received if the command's output never began. */
   get greeting(): string {
     return this.#hasBegun ? '' : this.#held.toString('utf8').trim();
   }
@@ -50,7 +50,7 @@ export class FramedOutput {
     if (leftover !== undefined) this.#end = { code: Number(code || Number.NaN), why, leftover: leftover === '1' };
   }
 
-  /** Nothing more comes. */
+  /** Flushes any buffered output at the end of the stream. */
   close(): void {
     if (this.#hasBegun && !this.#end) this.#give(this.#held.length);
   }

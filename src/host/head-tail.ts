@@ -1,4 +1,4 @@
-/** Keeps the first and the last part of a stream, whatever its length, and counts the rest. */
+/** Keeps the start and the end of a stream of any length, and counts its bytes. */
 export class HeadTail {
   readonly #sizes: { readonly headBytes: number; readonly tailBytes: number };
   #head = Buffer.alloc(0);
@@ -19,7 +19,7 @@ export class HeadTail {
     this.#tail = Buffer.from(joined.subarray(-this.#sizes.tailBytes));
   }
 
-  /** As text; a character cut in two shows as U+FFFD. */
+  /** Returns the kept parts as text. A character that was cut in two appears as U+FFFD. */
   read(): { readonly head: string; readonly tail: string; readonly bytes: number } {
     return { head: this.#head.toString('utf8'), tail: this.#tail.toString('utf8'), bytes: this.#bytes };
   }

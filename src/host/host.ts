@@ -1,59 +1,62 @@
-/** Where commands run, behind a transport: local, dry-run, recorded. Docker and ssh implement the same. */
+/** A place where commands run. Every transport implements this interface: local, dry-run, recorded, Docker and SSH. */
 export interface Host {
   readonly name: string;
-  /** Where its journal is, from the home of the user there; absent: where Medic keeps that of this machine. */
+  /**
+   * Journal directory, relative to the user's home directory on the host. Defaults to Medic's journal directory for
+   * this machine.
+   */
   readonly journalDir?: string;
-  /** Another machine: what was started there goes on when the way to it is cut. */
+  /** Set for another machine, where a started command keeps running if the connection is lost. */
   readonly isRemote?: true;
   /**
-   * Runs one command line by `bash --noprofile --norc -c`, exactly as policy parsed it. Never throws for what the
-   * command does: exit codes, signals, timeouts and a missing bash are data.
+   * Runs one command line with `bash --noprofile --norc -c`, exactly as the policy parsed it. Never throws because of
+   * the command: exit codes, signals, timeouts and a missing bash are all reported in the outcome.
    *
-   * @param signal - ends the command's whole process group; the outcome then says `canceled`
+   * @param signal - Terminates the command's whole process group. The outcome is then `canceled`.
    */
   run(request: ShellRequest, signal?: AbortSignal): Promise<Outcome>;
 }
 
 export interface ShellRequest {
   readonly command: string;
-  /** Hard deadline: then TERM to the command's process group. */
+  /** Hard timeout, after which the command's process group receives SIGTERM. */
   readonly timeoutMs: number;
-  /** From TERM to KILL. Default 2 s. */
+  /** Delay between SIGTERM and SIGKILL. Defaults to 2 s. */
   readonly killAfterMs?: number;
-  /** How much of the output the outcome carries. Default 16 KiB each. */
+  /** Number of bytes from the start and the end of the output to include in the outcome. Each defaults to 16 KiB. */
   readonly headBytes?: number;
   readonly tailBytes?: number;
-  /** Gets the output as it comes, standard output and error in one, up to `sinkBytes` (default 16 MiB). */
+  /** Receives combined stdout and stderr as they arrive, up to `sinkBytes` (default 16 MiB). */
   readonly sink?: (chunk: Uint8Array) => void;
   readonly sinkBytes?: number;
 }
 
-/** What became of a command. The flags are independent of each other: look at each one that matters. */
+/** The result of a command. The flags are independent, so check each one that is relevant. */
 export interface Outcome {
-  /** `null` when a signal ended it, or when it never ran. */
+  /** `null` if the command was terminated by a signal or never ran. */
   readonly exitCode: number | null;
   readonly signal: string | null;
-  /** The deadline passed and its group was signalled. */
+  /** The timeout expired and the process group was signalled. */
   readonly timedOut: boolean;
-  /** The caller's signal ended it. */
+  /** The caller's abort signal terminated the command. */
   readonly canceled: boolean;
-  /** It left processes behind, which were ended. */
+  /** The command left processes behind, and they were terminated. */
   readonly leftover: boolean;
-  /** A process left its group and held the output open; it may still run. */
+  /** A process left the process group and kept the output open. It may still be running. */
   readonly escaped: boolean;
-  /** It took more of this than a command may, and was ended. */
+  /** The resource limit that the command exceeded and was terminated for. */
   readonly exceeded: 'memory' | 'processes' | 'output' | null;
-  /** Why nothing ran (`ENOENT: ...`); `null` when it ran. */
+  /** Reason that the command did not run (`ENOENT: ...`), or `null` if it ran. */
   readonly failure: string | null;
-  /** `head + tail` is the whole output when `bytes` is no more than both. */
+  /** Start of the output. `head + tail` is the whole output if `bytes` does not exceed their combined size. */
   readonly head: string;
   readonly tail: string;
-  /** Of the whole output. */
+  /** Size of the whole output. */
   readonly bytes: number;
   readonly durationMs: number;
 }
 
-/** An outcome in which nothing happened, to build others from. */
+/** An empty outcome, used as a base for others. */
 export const NOTHING_RAN: Outcome = {
   exitCode: null,
   signal: null,

@@ -4,21 +4,21 @@ import type { Objects } from '../evidence/objects.js';
 import { type JournalKey, keyName } from './journal.js';
 import { startTimeout } from './responsive-clock.js';
 
-/** What a call came to. `status` null: no answer, `failure` says why. */
+/** The result of an HTTP call. If there was no response, `status` is `null` and `failure` gives the reason. */
 export interface HttpReply {
   readonly status: number | null;
-  /** The begin of the body, at most {@link KEPT_CHARACTERS}. */
+  /** The start of the body, up to {@link KEPT_CHARACTERS} characters. */
   readonly body: string;
   readonly failure?: string;
-  /** Set when for certain nobody got it: every connection was refused. */
+  /** Set if the request certainly reached no server, for example because every connection was refused. */
   readonly sent?: false;
 }
 
-/** What the journal says about a key. */
+/** The journal's record for a key. */
 export type HttpEntry =
-  /** It was not sent. */
+  /** The call was not sent. */
   | { readonly state: 'none' }
-  /** Whoever sent it was lost before its end: it may or may not have arrived. */
+  /** The sender was lost before recording a result. The call may or may not have arrived. */
   | { readonly state: 'started'; readonly startedAt: Instant }
   | {
       readonly state: 'finished';
@@ -29,33 +29,38 @@ export type HttpEntry =
 
 export type HttpOnceAnswer =
   | { readonly kind: 'ran'; readonly reply: HttpReply }
-  /** The key was used before: nothing was sent now. */
+  /** The key was already used, so nothing was sent this time. */
   | { readonly kind: 'already'; readonly entry: HttpEntry }
-  /** Nothing was sent, for certain. */
+  /** The call was definitely not sent. */
   | { readonly kind: 'not-run'; readonly reason: string };
 
 export interface HttpOnce {
   readonly key: JournalKey;
   readonly call: HttpCall;
-  /** Hard deadline of the whole call. */
+  /** Hard timeout for the whole call. */
   readonly timeoutMs: number;
-  /** Sends it and never throws; ends with no answer when the signal fires. */
+  /** Sends the call and never throws. Returns a reply without a status if the signal aborts. */
   readonly send: (signal: AbortSignal) => Promise<HttpReply>;
 }
 
-/** The journal of calls that Medic sends itself. It lies with the evidence, as no host runs them. */
+/**
+ * The journal of HTTP calls that Medic sends itself. It is stored with the evidence, because no host runs these calls.
+ */
 export interface HttpJournal {
   /**
-   * Sends the call unless the key was used before. The key is taken on disk before the first byte leaves, so a call whose
-   * sender was killed is never sent again: its entry has no end, and a person has to look at the subject.
+   * Sends the call unless the key was already used. The key is claimed on disk before the first byte is sent, so a call
+   * is never repeated if its sender is killed. Its entry then has no result, and an operator must inspect the subject.
    */
   sendOnce(once: HttpOnce, signal: AbortSignal): Promise<HttpOnceAnswer>;
   read(key: JournalKey): Promise<HttpEntry>;
-  /** As `read`; what was not sent under this key never will be, whoever still means to. */
+  /** Like `read`, but also ensures that a call not yet sent under this key can never be sent by any worker. */
   close(key: JournalKey): Promise<HttpEntry>;
 }
 
-/** An answer to a change is a sentence; the rest would only fill the disk. */
+/**
+ * Maximum length of a stored response. The response to a change is usually one sentence, and more would only fill the
+ * disk.
+ */
 const KEPT_CHARACTERS = 16_384;
 
 export function createHttpJournal({
@@ -86,11 +91,11 @@ export function createHttpJournal({
   };
 }
 
-/** A sender that slept for so long was given up for lost, and its ticket may have gone on. */
+/** A sender that stalled for this long is considered lost, and its ticket may have moved on. */
 const LATE_MS = 10_000;
 const TOO_LATE: HttpReply = { status: null, body: '', failure: 'its sender was held up', sent: false };
 
-/** In place of what was sent. */
+/** Marker stored instead of a call when a key is closed unused. */
 const CLOSED = { closed: true };
 
 const folderOf = (key: JournalKey): string => `journal/${keyName(key)}`;

@@ -1,33 +1,34 @@
 import { quote } from './quote.js';
 import { CLOCK, type Supervised, supervisor } from './supervisor.js';
 
-/** The key was claimed before: nothing was run. */
+/** Exit code meaning that the key was already claimed and nothing was run. */
 export const EXIT_CLAIMED = 91;
-/** The journal could not be written: nothing was run. */
+/** Exit code meaning that the journal could not be written and nothing was run. */
 export const EXIT_UNWRITABLE = 73;
 
 export interface WrapperInput extends Supervised {
-  /** Folder of the entry on the host. */
+  /** The entry's folder on the host. */
   readonly entry: string;
-  /** Most output that the journal keeps. */
+  /** Maximum amount of output that the journal keeps. */
   readonly outBytes: number;
 }
 
-/** The script that claims an entry, runs the command once and records its end, all on the host's side. */
+/** Builds the script that claims an entry, runs the command once and records the result, all on the host. */
 export const wrapperScript = (input: WrapperInput): string =>
   [`entry=${quote(input.entry)}`, `cap=${Math.ceil(input.outBytes / 1024)}`, supervisor(input), SHARED, WRAPPER].join(
     '\n',
   );
 
-/** The script that says what an entry holds, and whether what it started still runs. */
+/** Builds the script that prints an entry and reports whether its command is still running. */
 export const readerScript = (input: { entry: string; headBytes: number; tailBytes: number }): string =>
   [`entry=${quote(input.entry)}`, `head=${input.headBytes}`, `tail=${input.tailBytes}`, CLOCK, SHARED, READER].join(
     '\n',
   );
 
 /**
- * The same, and what has not begun by now never will: a worker that slept or was cut off before it could claim its entry finds it
- * closed. Where that cannot be written, a command could not be claimed either.
+ * Like `readerScript`, but first closes the entry if it has not started. A worker that stalled or was disconnected
+ * before claiming the entry then finds it closed. If the marker cannot be written, a command could not claim the entry
+ * either.
  */
 export const closerScript = (input: Parameters<typeof readerScript>[0]): string => {
   const place = [`entry=${quote(input.entry)}`, CLOCK, SHARED, CLOSER].join('\n');
@@ -35,13 +36,17 @@ export const closerScript = (input: Parameters<typeof readerScript>[0]): string 
 };
 
 /**
- * The script that ends what an entry started: its wrapper ends the command's group and records that. Returns when it has, or
- * after `waitMs`. A wrapper that has not claimed its entry yet finds it claimed, and ended.
+ * Builds the script that stops an entry's command. The wrapper terminates the process group and records the result. The
+ * script returns when that is done, or after `waitMs`. A wrapper that has not yet claimed the entry finds it already
+ * claimed and finished.
  */
 export const stopperScript = ({ entry, waitMs }: { readonly entry: string; readonly waitMs: number }): string =>
   [`entry=${quote(entry)}`, `tries=${Math.ceil(waitMs / 100)}`, CLOCK, SHARED, STOPPER].join('\n');
 
-/* Times in ms; `born` is the start time of a process, which tells it from a later one with the same pid. */
+/*
+ * Shell functions shared by the scripts. Times are in ms. `born` reads a process's start time, which distinguishes it
+ * from a later process with the same PID.
+ */
 const SHARED = `
 born() { BORN=; { read -r BORN < "/proc/$1/stat"; } 2>/dev/null || return 0
   BORN=\${BORN##*) }; set -- $BORN; BORN=\${20}; }
@@ -55,9 +60,9 @@ supervised() { [ "$BOOT" = "$booted" ] && kill -0 "$pid" && [ "$BORN" = "$was" ]
 `;
 
 /*
- * The claim is a hard link to a finished file: it either exists with all it says or not at all, so a wrapper killed
- * before it has claimed nothing. Room for the end is taken before the command starts, which may fill the disk. Output goes
- * through a collector that drains what exceeds the cap, so that a full journal never ends a repair in the middle.
+ * The claim is a hard link to a fully written file, so it is atomic and a wrapper killed earlier has claimed nothing.
+ * Space for the result is reserved before the command starts, because the command may fill the disk. A collector
+ * discards output beyond the cap, so that a full journal never interrupts a repair.
  */
 const WRAPPER = String.raw`
 umask 077; home=$PWD
@@ -101,7 +106,7 @@ while supervised && [ ! -e exit ] && [ $tries -gt 0 ]; do sleep 0.1; tries=$((tr
 exit 0
 `;
 
-/* Whoever wrote it runs nothing. */
+/* Marks an entry that was claimed only to close it. No command runs for it. */
 const CLOSED = 'closed=1';
 
 const CLOSER = `

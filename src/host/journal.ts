@@ -11,32 +11,32 @@ import {
 } from './journal-scripts.js';
 import { type Ceiling, endOf } from './supervisor.js';
 
-/** Names one try of one step. The same key never runs twice on one host. */
+/** Identifies one attempt at one step. A key never runs twice on the same host. */
 export interface JournalKey {
   readonly run: string;
   readonly proposal: string;
   readonly step: number;
-  /** `undo`: it takes the step back. */
+  /** The attempt number, or `undo` for the step's rollback. */
   readonly try: number | 'undo';
 }
 
 export interface JournalLimits {
   readonly timeoutMs: number;
-  /** From TERM to KILL. Default 2 s. */
+  /** Delay between SIGTERM and SIGKILL. Defaults to 2 s. */
   readonly killAfterMs?: number;
-  /** Output kept on the host; more is drained. Default 16 MiB. */
+  /** Maximum output kept on the host. The rest is discarded. Defaults to 16 MiB. */
   readonly outBytes?: number;
-  /** Default 4 GiB of memory and 1,000 processes. */
+  /** Resource limits. Defaults to 4 GiB of memory and 1,000 processes. */
   readonly ceiling?: Ceiling;
   readonly headBytes?: number;
   readonly tailBytes?: number;
 }
 
-/** What the host's journal says about a key. */
+/** The host journal's record for a key. */
 export type JournalEntry =
-  /** The command was not started, and no trace of it exists. */
+  /** The command was not started and left no trace. */
   | { readonly state: 'none' }
-  /** `running` false: whatever supervised it was killed, so how it ended is not known. */
+  /** If `running` is false, the command's supervisor was killed and the result is unknown. */
   | { readonly state: 'started'; readonly startedAt: Instant; readonly running: boolean; readonly output: Output }
   | {
       readonly state: 'finished';
@@ -49,23 +49,23 @@ type Output = Pick<Outcome, 'head' | 'tail' | 'bytes'>;
 
 export type OnceAnswer =
   | { readonly kind: 'ran'; readonly outcome: Outcome }
-  /** The key was used before: nothing was run now. */
+  /** The key was already used, so nothing was run this time. */
   | { readonly kind: 'already'; readonly entry: JournalEntry }
-  /** Nothing was run, for certain. */
+  /** The command definitely did not run. */
   | { readonly kind: 'not-run'; readonly reason: string }
-  /** It may have run; look at the subject. */
+  /** The command may have run. Inspect the subject to find out. */
   | { readonly kind: 'unknown'; readonly reason: string; readonly entry: JournalEntry | null };
 
 /** The journal of one host. */
 export interface Journal {
   /**
-   * Runs the command unless the key was used before. Start and end are recorded on the host by the command's own
-   * wrapper, so they survive the death of whoever asked, and so does the command: deadline and limits are the
-   * wrapper's. Cancelling ends the command's whole group, on another machine too, and is recorded.
+   * Runs the command unless the key was already used. A wrapper on the host records the start and the result, and
+   * enforces the timeout and limits. The command and its records therefore survive the death of the caller.
+   * Cancellation terminates the whole process group, even on a remote machine, and is recorded.
    */
   runOnce(once: Once, signal?: AbortSignal): Promise<OnceAnswer>;
   read(key: JournalKey, signal?: AbortSignal): Promise<JournalEntry>;
-  /** As `read`; what has not begun under this key never will, whoever still means to. */
+  /** Like `read`, but also ensures that a command not yet started under this key can never be started by any worker. */
   close(key: JournalKey, signal?: AbortSignal): Promise<JournalEntry>;
 }
 
@@ -75,7 +75,7 @@ export interface Once {
   readonly limits: JournalLimits;
 }
 
-/** A repair that was approved may well need more than a look. */
+/** Default resource limits. An approved repair may need more than a query does. */
 const CEILING: Ceiling = { memoryMib: 4_096, processes: 1_000 };
 const DEFAULTS = {
   killAfterMs: 2_000,
@@ -85,14 +85,17 @@ const DEFAULTS = {
   tailBytes: 16_384,
 };
 
-/** What the wrapper needs beyond the command's own time to end it and to write its end down. */
+/** Extra time that the wrapper needs to terminate the command and record the result. */
 const WRAPPER_MS = 5_000;
 
 const READ_MS = 10_000;
 
 /**
- * @param dir - where this machine keeps it; another host may say where
- * @throws `MEDIC_JOURNAL_UNREADABLE` from `read` and `close` when the host does not answer: that says nothing about the command
+ * Creates the journal for a host.
+ *
+ * @param dir - The journal directory on this machine. A host may specify its own.
+ * @throws `MEDIC_JOURNAL_UNREADABLE` from `read` and `close` if the host is not responding. This implies nothing about
+ *   the command.
  */
 export function createJournal({ host, dir: ofThisMachine }: { host: Host; dir: string }): Journal {
   const dir = host.journalDir ?? ofThisMachine;
@@ -118,7 +121,7 @@ export function createJournal({ host, dir: ofThisMachine }: { host: Host; dir: s
   };
 }
 
-/** `<run>.<proposal>.<step>.<try>`, a plain folder name. */
+/** Formats a key as the folder name `<run>.<proposal>.<step>.<try>`. */
 export function keyName({ run, proposal, step, try: attempt }: JournalKey): string {
   for (const part of [run, proposal]) {
     if (!/^[A-Za-z0-9_-]+$/.test(part)) throw new TypeError(`\`${part}\` cannot be part of a journal key`);
@@ -142,7 +145,7 @@ function answer(run: Outcome, entry: JournalEntry): OnceAnswer {
   }
 }
 
-/** `mkdir: cannot create directory 'x': No space left on device` */
+/** Extracts the reason from a message such as `mkdir: cannot create directory 'x': No space left on device`. */
 function whyUnwritten({ exitCode, signal, head }: Outcome): string {
   const words = exitCode === EXIT_UNWRITABLE ? head.trim().split(': ').at(-1) : `exit ${exitCode ?? signal}`;
   return `its journal there cannot be written (${words}), and nothing runs without one`;

@@ -6,35 +6,38 @@ import { startTimeout } from './responsive-clock.js';
 
 export interface LocalHostOptions {
   readonly name: string;
-  /** PATH of the commands. Nothing else of Medic's own environment reaches them. */
+  /** PATH for the commands. They inherit nothing else from Medic's environment. */
   readonly path: string;
-  /** Further variables, for tools that need them. */
+  /** Additional environment variables, for tools that need them. */
   readonly env?: Readonly<Record<string, string>>;
-  /** Default `/`, so that no relative path leads into Medic's own folders. */
+  /** Working directory. Defaults to `/`, so that relative paths do not lead into Medic's own folders. */
   readonly cwd?: string;
-  /** Milliseconds on a clock that only goes forward. */
+  /** Monotonic clock, in milliseconds. */
   readonly clock?: () => number;
 }
 
-/** A host whose commands can be given something to read. */
+/** A host whose commands can receive standard input. */
 export interface LocalHost extends Host {
   run(request: LocalRequest, signal?: AbortSignal): Promise<Outcome>;
 }
 
 interface LocalRequest extends ShellRequest {
-  /** On standard input. Default nothing. */
+  /** Text for standard input. By default there is none. */
   readonly input?: string;
 }
 
 export const DEFAULTS = { killAfterMs: 2_000, headBytes: 16_384, tailBytes: 16_384, sinkBytes: 16 * 1024 * 1024 };
 
-/** Silence after the command's exit before what it left behind is ended; late output re-arms it. */
+/** Time without output after the command exits before leftover processes are killed. New output restarts the timer. */
 const QUIET_MS = 150;
 
-/** How long a stream may stay open once its whole group is gone: then a process has escaped. */
+/**
+ * Time that a stream may stay open after the whole process group has exited. After that, a process is assumed to have
+ * escaped.
+ */
 const ESCAPE_MS = 500;
 
-/** Runs commands on this machine, each in its own process group and under a small fixed environment. */
+/** Runs commands on this machine, each in its own process group and with a minimal, fixed environment. */
 export function createLocalHost(options: LocalHostOptions): LocalHost {
   const { name, path, env, cwd = '/', clock = () => performance.now() } = options;
   const start = ({ command, input }: LocalRequest) =>
@@ -86,8 +89,9 @@ interface Supervised {
 type Flags = Pick<Outcome, 'exitCode' | 'signal' | 'timedOut' | 'canceled' | 'leftover' | 'escaped'>;
 
 /**
- * Own timers, because those of the library wait for pipes that a grandchild may hold open: deadline and cancellation
- * end the whole group, silence after the exit ends what was left behind, and the wait for the streams has a bound.
+ * Supervises a child with its own timers, because execa's wait for pipes that a grandchild may keep open. A timeout or
+ * cancellation terminates the whole process group. Leftover processes are killed once the output goes quiet after the
+ * exit. The wait for the streams is bounded.
  */
 async function supervise({ child, group, request, output, signal }: Supervised): Promise<Flags> {
   const ended = { timedOut: false, canceled: false };
@@ -127,7 +131,7 @@ interface OutputStream {
   destroy(): void;
 }
 
-/** Standard output and error in one, in the order in which they arrive. */
+/** Reads stdout and stderr as one stream, in order of arrival. */
 function readOutput({ stdout, stderr }: Child, request: Request, output: HeadTail): OutputStream {
   const streams = [stdout, stderr].filter((stream) => stream !== null && stream !== undefined);
   let lastChunk = performance.now();
@@ -151,7 +155,7 @@ function readOutput({ stdout, stderr }: Child, request: Request, output: HeadTai
   return { closed, quiet, destroy: () => streams.forEach((stream) => void stream.destroy()) };
 }
 
-/** Ends what the command left in its group. `true` when there was something. */
+/** Kills any processes left in the command's process group. Returns `true` if there were any. */
 async function clearUp({ group, stream }: { group: ProcessGroup; stream: OutputStream }): Promise<boolean> {
   await stream.quiet();
   return group.isAlive && group.signal('SIGKILL');

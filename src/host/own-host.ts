@@ -1,21 +1,24 @@
 import { createLocalHost, type LocalHost } from './local.js';
 
-/** The machine of Medic itself, where its plays and deploys are started. */
+/** Name of the machine that Medic runs on, where Ansible plays and deployments are started. */
 export const OWN_HOST = 'medic';
 
-/** What tools that reach other machines need of whoever started Medic. */
+/** Variables of the user who started Medic that tools need in order to reach other machines. */
 const KEPT = ['HOME', 'USER', 'SSH_AUTH_SOCK'];
 
 export interface OwnHostOptions {
-  /** Of whoever started Medic. */
+  /** Environment of the user who started Medic. */
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** Folders that are searched for programs before those of the user. */
+  /** Folders to search for programs before the user's PATH. */
   readonly first?: readonly string[];
-  /** Further variables. */
+  /** Additional environment variables. */
   readonly also?: Readonly<Record<string, string>>;
 }
 
-/** With the user's keys and agent, and nothing else of the user's environment. */
+/**
+ * Creates the host for Medic's own machine. Commands get the user's PATH, SSH keys and agent, but nothing else from the
+ * user's environment.
+ */
 export function createOwnHost({ env, first = [], also }: OwnHostOptions): LocalHost {
   const kept = KEPT.flatMap((name) => (env[name] === undefined ? [] : [[name, env[name]]]));
   const path = [...first, env.PATH || '/usr/bin:/bin'].join(':');

@@ -1,13 +1,13 @@
-/** The process group of a detached child: the child and all it started that did not leave it. */
+/** The process group of a detached child: the child and all its descendants that have not left the group. */
 export class ProcessGroup {
   readonly #id: number;
 
-  /** @param id - pid of the child that leads it */
+  /** @param id - PID of the child that leads the group. */
   constructor(id: number) {
     this.#id = id;
   }
 
-  /** `false` when nobody was there to get it. */
+  /** Signals the group. Returns `false` if it has no processes. */
   signal(signal: 'SIGTERM' | 'SIGKILL'): boolean {
     return this.#kill(signal);
   }
@@ -21,7 +21,7 @@ export class ProcessGroup {
       process.kill(-this.#id, signal);
       return true;
     } catch (error) {
-      // EPERM: somebody is there, under another user.
+      // EPERM means that a process exists but belongs to another user.
       return (error as NodeJS.ErrnoException).code === 'EPERM';
     }
   }

@@ -1,2 +1,2 @@
-/** One word for bash that is exactly `text`, whatever it holds. */
+/** Quotes arbitrary text as a single literal bash word. */
 export const quote = (text: string): string => `'${text.replace(/'/g, `'\\''`)}'`;

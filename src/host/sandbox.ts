@@ -6,21 +6,22 @@ import { quote } from './quote.js';
 import { createSupervisedHost } from './supervised.js';
 
 export interface SandboxOptions {
-  /** All that can be changed in it; it is seen as `/tmp/copy`. */
+  /** The only host folder that the sandbox can write to. It is mounted at `/tmp/copy`. */
   readonly folder: string;
-  /** Where commands begin, from there on. */
+  /** Working directory, relative to `folder`. */
   readonly within?: string;
   readonly path: string;
-  /** Whose keys and tokens are hidden. */
+  /** Home directory of the user whose keys and tokens are hidden. */
   readonly userHome: string;
 }
 
-/** Below the home of a user. */
+/** Paths to hide, relative to the user's home directory. */
 const HIDDEN = ['.ssh', '.aws', '.azure', '.config', '.docker', '.gnupg', '.kube', '.medic', '.netrc', '.npmrc'];
 
 /**
- * This machine for a program that nobody has read: without a network, sockets and other processes, and with one folder that can be
- * changed. Made by `bwrap`; where that is missing or may not run, so does nothing else, and the outcome says why.
+ * Creates a sandbox on this machine for running an unreviewed program. It has one writable folder and no access to the
+ * network, sockets or other processes. It uses `bwrap`. If that is missing or not permitted, nothing runs and the
+ * outcome gives the reason.
  */
 export function createSandbox({ folder, within = '', path, userHome }: SandboxOptions): Host {
   const hidden = HIDDEN.map((name) => join(userHome, name)).filter((place) => existsSync(place));

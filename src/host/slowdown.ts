@@ -1,23 +1,23 @@
 import { readFileSync } from 'node:fs';
 import type { ProfileName } from '../domain/profile.js';
 
-/** What the main thread of this process has had of the processors since its start, in ns. */
+/** CPU scheduling totals for this process's main thread since it started, in ns. */
 export interface Scheduled {
   readonly ranNs: number;
-  /** Ready to run, with every processor taken by others. */
+  /** Time spent runnable but waiting for a CPU. */
   readonly waitedNs: number;
 }
 
 /**
- * How many times longer than on an idle machine everything may take before the deadlines of a time table say more about this
- * machine than about what is watched. Those of `real` are five times as long.
+ * Maximum tolerated slowdown relative to an idle machine, by timing profile. Beyond it, missed deadlines reflect this
+ * machine more than the monitored service. The deadlines of `real` are five times as long.
  */
 const BEARS: Readonly<Record<ProfileName, number>> = { fast: 2, real: 10 };
 
-/** Less work than this tells nothing. */
+/** Minimum CPU time for a meaningful measurement. */
 const LEAST_RAN_NS = 10e6;
 
-/** `null` where the system does not tell: anywhere but on Linux. */
+/** Reads the scheduling totals. Returns `null` where they are unavailable, which is everywhere except Linux. */
 export function readScheduled(): Scheduled | null {
   try {
     const [ranNs = 0, waitedNs = 0] = readFileSync('/proc/self/schedstat', 'utf8').split(' ').map(Number);
@@ -27,7 +27,10 @@ export function readScheduled(): Scheduled | null {
   }
 }
 
-/** 1: it ran whenever it wanted to. 4: everything took four times as long. Also 1 where too little ran to tell. */
+/**
+ * Returns the slowdown factor: 1 if the process never waited for a CPU, 4 if everything took four times as long. Also
+ * returns 1 if it ran too little to measure.
+ */
 export function slowdownOf(now: Scheduled | null, before: Scheduled = { ranNs: 0, waitedNs: 0 }): number {
   if (now === null || now.ranNs - before.ranNs < LEAST_RAN_NS) return 1;
   return 1 + (now.waitedNs - before.waitedNs) / (now.ranNs - before.ranNs);
@@ -35,13 +38,13 @@ export function slowdownOf(now: Scheduled | null, before: Scheduled = { ranNs: 0
 
 export const isTooSlowFor = (profile: ProfileName, slowdown: number): boolean => slowdown >= BEARS[profile];
 
-/** `this machine is too busy: everything takes 4.2 times as long` */
+/** Formats a message such as `this machine is too busy: everything takes 4.2 times as long`. */
 export const busyWords = (slowdown: number): string =>
   `this machine is too busy: everything takes ${slowdown.toFixed(slowdown < 10 ? 1 : 0)} times as long`;
 
-/** How slow this process was lately. */
+/** Tracks the recent slowdown of this process. */
 export interface SlowdownWatch {
-  /** The worst part of the last quarter of a minute: what was late then is late for a while. */
+  /** Returns the worst slowdown in the last 15 seconds, because delays persist for a while after their cause. */
   worst(): number;
   close(): void;
 }

@@ -5,30 +5,30 @@ import { createSupervisedHost } from './supervised.js';
 
 export interface SshHostOptions {
   readonly name: string;
-  /** As `ssh` takes it: a host name, an address, or a name of the user's own configuration. */
+  /** Destination for `ssh`: a host name, an address, or an alias from the user's SSH configuration. */
   readonly address: string;
-  /** Absent: as the user's own configuration has it. */
+  /** Defaults to the user's SSH configuration. */
   readonly port?: number;
   readonly user?: string;
-  /** The file of a private key. */
+  /** Path of a private key file. */
   readonly identity?: string;
-  /** A configuration in place of the user's own. */
+  /** SSH configuration file to use instead of the user's. */
   readonly config?: string;
-  /** Where `ssh` itself runs: this machine, with the HOME and the agent of whoever started Medic. */
+  /** The local host that runs `ssh`, with the HOME and SSH agent of the user who started Medic. */
   readonly from: LocalHost;
 }
 
 /**
- * Nobody is there to type a password or to trust a new key, and a host that is away must not hold a look up, nor one that goes away
- * in the middle of it.
+ * SSH runs non-interactively, so it cannot prompt for a password or accept a new host key. A host that is down, or goes
+ * down mid-command, must not block a query.
  */
 const OPTIONS =
   '-T -o BatchMode=yes -o ConnectTimeout=5 -o StrictHostKeyChecking=yes -o ServerAliveInterval=3 -o ServerAliveCountMax=2';
 
-/** Where programs keep what outlives them, by the XDG base directories. */
+/** Journal location on remote hosts, in the XDG base directory for persistent state. */
 export const JOURNAL_DIR = '.local/state/medic/journal';
 
-/** Runs commands on another machine by the `ssh` of this one: the user's keys, jump hosts and known hosts count. */
+/** Runs commands on another machine through the local `ssh`, using the user's keys, jump hosts and known hosts. */
 export const createSshHost = ({ name, address, from, ...login }: SshHostOptions): Host =>
   createSupervisedHost({
     name,
@@ -47,7 +47,7 @@ const loginOptions = ({ port, user, identity, config }: Omit<SshHostOptions, 'na
     identity === undefined ? '' : ` -i ${quote(identity)}`,
   ].join('');
 
-/** What `ssh` or the shell there says in place of an answer, and what to do about it. Anything else speaks for itself. */
+/** Known errors from `ssh` or the remote shell, with advice for each. Other errors are shown unchanged. */
 const KNOWN: readonly (readonly [RegExp, (name: string) => string])[] = [
   [
     /HOST IDENTIFICATION HAS CHANGED/,

@@ -6,27 +6,30 @@ import { DEFAULTS, type LocalHost } from './local.js';
 import { type Ceiling, endOf, supervisor } from './supervisor.js';
 
 export interface Entrance extends Pick<Host, 'name' | 'journalDir' | 'isRemote'> {
-  /** A command line of this machine that starts a bash of the host, which reads its script from standard input. */
+  /** Local command line that starts bash on the host. That bash reads its script from standard input. */
   readonly enter: string;
-  /** Where that runs. */
+  /** The host on which `enter` runs. */
   readonly from: LocalHost;
-  /** What to make of the words that came in place of a bash. */
+  /** Explains the output that was received if bash did not start. */
   readonly explain: (words: string) => string;
 }
 
-/** For whatever runs on a host of a cluster: the service there comes first. */
+/** Resource limits for any command on a cluster host, where the service takes priority. */
 const CEILING: Ceiling = { memoryMib: 1_024, processes: 250 };
 const OUTPUT_BYTES = 64 * 1024 * 1024;
 
-/** For the way there, and for the host to say itself that time is over. */
+/** Extra time for the connection, and for the host to report the timeout itself. */
 const LATER_MS = 2_000;
 
-/** How long a way may stay open once the command has ended: then a process has escaped and holds it. */
+/**
+ * Time that the connection may stay open after the command exits. After that, an escaped process is assumed to be
+ * holding it.
+ */
 const ESCAPE_MS = 500;
 
 /**
- * A host on whose own side each command is held to its time and to what it may take, so that it ends there also when nobody is left to
- * end it. The script comes by standard input: no other shell reads it, whichever greets the user.
+ * Creates a host that enforces each command's timeout and resource limits on the host itself, so the command ends even
+ * if the caller is gone. The script is sent on standard input, so the user's login shell never parses it.
  */
 export function createSupervisedHost({ name, journalDir, isRemote, ...entrance }: Entrance): Host {
   return {
@@ -58,7 +61,7 @@ async function run(
   return { ...received.close(), durationMs: way.durationMs, ...endIn(received, way, entrance) };
 }
 
-/** What comes from the host, and when there has been enough of it. */
+/** Collects the output from the host, and signals when to stop reading. */
 class Reception {
   readonly #request: Request;
   readonly #output: HeadTail;
@@ -105,7 +108,7 @@ class Reception {
   }
 }
 
-/** The word of the host counts; without one, how the way there ended. */
+/** Determines how the command ended. Uses the host's report if there is one, and otherwise how the connection ended. */
 function endIn(
   { framed, isTooMuch, enough }: Reception,
   { timedOut, canceled, escaped, failure }: Outcome,
@@ -122,12 +125,17 @@ function endIn(
 
 const ended = ({ leftover, ...end }: FramedEnd): Partial<Outcome> => ({ ...endOf(end), leftover });
 
-/** In braces, so that bash has read all of it before it runs any, and the command cannot read the rest. */
+/**
+ * Builds the script inside braces, so that bash reads all of it before running any, and the command cannot consume the
+ * rest.
+ */
 const scriptFor = ({ command, timeoutMs, killAfterMs }: Request, mark: string): string =>
   `{ ${supervisor({ command, timeoutMs, killAfterMs, ceiling: CEILING })}
 mark=${mark}${SCRIPT}}`;
 
-/* A user without a session of his own has a service manager all the same, if it was told to linger. */
+/*
+ * Sets XDG_RUNTIME_DIR because a user without a login session still has a systemd user manager if lingering is enabled.
+ */
 const SCRIPT = String.raw`
 home=$PWD; asked=
 trap 'asked=1' TERM INT HUP

@@ -1,7 +1,7 @@
 import type { Outcome } from './host.js';
 import { quote } from './quote.js';
 
-/** What a command and all that it starts may take of its host at once. Whatever takes more is ended. */
+/** Resource limits for a command and all its child processes combined. A command that exceeds them is terminated. */
 export interface Ceiling {
   readonly memoryMib: number;
   readonly processes: number;
@@ -10,15 +10,16 @@ export interface Ceiling {
 export interface Supervised {
   readonly command: string;
   readonly timeoutMs: number;
-  /** From TERM to KILL. */
+  /** Delay between SIGTERM and SIGKILL. */
   readonly killAfterMs: number;
   readonly ceiling: Ceiling;
 }
 
 /**
- * Bash, from version 4.2 on, that runs one command and ends it, on the side of the host: whoever asked for it may be gone by then.
- * `launch` starts it as the leader of a process group, with its output to descriptor 8; `attend` waits, and tells its end in `code`,
- * `why` and `leftover`. Set `home` to the folder where it runs, and `asked` to cancel it.
+ * Builds bash functions (for bash 4.2 or later) that run and terminate one command on the host, even if the caller is
+ * gone. `launch` starts the command as a process group leader, with its output on descriptor 8. `attend` waits and
+ * reports the result in `code`, `why` and `leftover`. Set `home` to the working directory, and set `asked` to cancel
+ * the command.
  */
 export const supervisor = ({ command, timeoutMs, killAfterMs, ceiling }: Supervised): string =>
   [
@@ -31,15 +32,15 @@ export const supervisor = ({ command, timeoutMs, killAfterMs, ceiling }: Supervi
     SUPERVISOR,
   ].join('\n');
 
-/** `now`: the time in ms, in `NOW`. */
+/** Defines the shell function `now`, which stores the current time in ms in `NOW`. */
 export const CLOCK = `
 now() { NOW=$EPOCHREALTIME; NOW=\${NOW/[.,]/}; NOW=\${NOW%???}; [ -n "$NOW" ] || NOW=$(date +%s)000; }
 `;
 
 /*
- * A waiter outside of the command's group reports its end through a pipe, which a read with a timeout can wait for. A read that
- * times out has taken the part of the line that was there, so the parts are put together. Memory is what the processes share with
- * nobody: what they read of files is not theirs.
+ * A waiter outside the command's process group reports the exit through a pipe, so that `read` can wait for it with a
+ * timeout. A read that times out may consume part of the line, so the parts are concatenated. Only unshared memory
+ * counts towards the limit, which excludes file-backed pages.
  */
 const SUPERVISOR = String.raw`
 launch() {
@@ -84,7 +85,10 @@ attend() {
 }
 `;
 
-/** Bash tells a signal by its number above 128; that it was ours is known from why the command ended. */
+/**
+ * Converts the supervisor's report into an outcome. Bash reports a signal as 128 plus its number, and `why` shows
+ * whether Medic sent it.
+ */
 export function endOf({
   code,
   why,

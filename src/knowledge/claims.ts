@@ -1,30 +1,30 @@
 /*
- * A post-mortem may say why something happened only where it says by what that was seen. It is checked in the text, so that it holds
- * for what Medic drafts and for what people write.
+ * A post-mortem may state a cause only if it cites evidence for it. The check works on the text, so it applies both to
+ * Medic's drafts and to what people write.
  */
 
-/** A sentence that names a cause and cites nothing. */
+/** A sentence that states a cause without citing evidence. */
 export interface Unfounded {
-  /** From 1, in the text that was checked. */
+  /** 1-based line number in the checked text. */
   readonly line: number;
   readonly sentence: string;
   readonly why: string;
 }
 
-/** Sections in which each statement says why. */
+/** Sections in which every statement counts as a causal claim. */
 const CAUSAL_SECTION = /^(root )?causes?$|^ruled out$/i;
-/** Sections for questions and for what happened in its order; nothing is explained there. */
+/** Sections that are exempt, because they list questions or events and explain nothing. */
 const FREE_SECTION = /^(what nobody knows|unknowns?|open questions|follow-ups?|timeline|evidence|action items)$/i;
 const CAUSAL =
   /\b(because|caus(?:e|ed|es|ing)|due to|led to|leads to|result(?:ed|s)? (?:in|from)|triggered|responsible for|the reason (?:is|was)|weil|verursacht\w*|wegen|aufgrund|à cause de|provoqué\w*|debido a|causad[oa]\w*)\b/i;
 const CITATION = /\be[1-9]\d*\b/g;
-/** A person, or a page that can be read, stands for it. */
+/** Matches a link or a named person as the source of a claim. */
 const WITNESS = /https?:\/\/\S+|\((?:seen|checked|confirmed) by [^)]+\)/i;
 
 /**
- * Every sentence that says why and cites neither evidence of the ticket, nor a page, nor a person who saw it.
+ * Finds every causal sentence that cites no ticket evidence, link or person who observed it.
  *
- * @param known - ids of the evidence that there is
+ * @param known - IDs of the existing evidence.
  */
 export function unfoundedClaims(markdown: string, known: ReadonlySet<string>): Unfounded[] {
   let section = '';
@@ -41,10 +41,10 @@ export function unfoundedClaims(markdown: string, known: ReadonlySet<string>): U
   });
 }
 
-/** What an empty section says. */
+/** Matches the placeholder text of an empty section. */
 const NOTHING = /^(nothing|none|unknown|not known)\W*$/i;
 
-/** A full stop within a name or a number ends nothing. */
+/** Splits a line into sentences. A full stop inside a name or a number does not end a sentence. */
 const sentencesOf = (line: string): string[] =>
   line
     .replace(/^\s*(?:[-*+]|\d+\.)\s+/, '')

@@ -1,12 +1,12 @@
 import { type Instant, instant } from '../domain/ids.js';
 
-/** `ambiguous`: day and month could be either. `null`: it is no date. */
+/** A parsed date. `ambiguous` if the day and month could be swapped, and `null` if the text is not a date. */
 export type ReadDate = { readonly at: Instant } | 'ambiguous' | null;
 
 const MONTHS = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
 const IN_GERMAN = { mai: 5, okt: 10, dez: 12, mär: 3 };
 
-/** A date as people write it. Nothing is guessed: `01/02/2024` is no date before somebody writes it otherwise. */
+/** Parses a date in common human formats. It never guesses, so `01/02/2024` is reported as ambiguous. */
 export function readDate(text: string): ReadDate {
   const written = text.trim().replace(/^["']|["']$/g, '');
   const iso =
@@ -16,7 +16,7 @@ export function readDate(text: string): ReadDate {
   if (iso) return withTime(iso);
   const compact = /^(\d{4})(\d{2})(\d{2})(?!\d)/.exec(written);
   if (compact) return dateOf(compact[1], compact[2], compact[3]);
-  // With dots the day comes first wherever they are in use.
+  // Locales that write dates with dots always put the day first.
   const dotted = /^(\d{1,2})\.\s?(\d{1,2})\.\s?(\d{4})/.exec(written);
   if (dotted) return dateOf(dotted[3], dotted[2], dotted[1]);
   const slashed = /^(\d{1,2})[/-](\d{1,2})[/-](\d{4})/.exec(written);
@@ -38,7 +38,7 @@ function eitherWay(first: number, second: number, year: string | undefined): Rea
   return second > 12 ? dateOf(year, first, second) : 'ambiguous';
 }
 
-/** `24 Dec 2026`, `December 24th, 2026`, `24. Dezember 2026` */
+/** Parses dates such as `24 Dec 2026`, `December 24th, 2026` and `24. Dezember 2026`. */
 function inWords(text: string): ReadDate {
   const match =
     /^(?:[a-z]+,\s*)?(?<day>\d{1,2})(?:st|nd|rd|th|\.)?\s+(?<month>\p{L}{3,})\.?,?\s+(?<year>\d{4})/iu.exec(text) ??
@@ -55,7 +55,7 @@ function dateOf(year?: string | number, month?: string | number, day?: string | 
   return date.getUTCMonth() === m - 1 && date.getUTCDate() === d ? { at: date.toISOString() } : null;
 }
 
-/** Of a path like `2024/05/2024-05-03-outage`, the last one in it. */
+/** Returns the last date in a path such as `2024/05/2024-05-03-outage`. */
 export function dateInPath(path: string): Instant | null {
   const dates = [...path.matchAll(/(?<!\d)(?=(\d{4})[-_/]?(\d{2})[-_/]?(\d{2})(?!\d))/g)].map(([, y, m, d]) =>
     dateOf(y, m, d),

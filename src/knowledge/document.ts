@@ -4,32 +4,38 @@ import { oneLine } from '../domain/text/plain-text.js';
 import { dateInPath, readDate } from './dates.js';
 import { type FactName, factNamed } from './names.js';
 
-/** A runbook or a post-mortem as people keep it: what its head, its headings and its first lines say of it, and its text. */
+/** A runbook or post-mortem file: its text, and the metadata found in its front matter, headings and first lines. */
 export interface KnowledgeDocument {
-  /** Its path below the folder, with `/`. */
+  /** Path relative to the knowledge folder, with `/` separators. */
   readonly path: string;
-  /** The same without the ending. */
+  /** The path without its file extension. */
   readonly name: string;
   readonly title: string;
   readonly at: Instant | null;
-  /** The rest of what is written, as it is written; nothing for what is not. */
+  /** The metadata fields, as written. Fields that the document lacks are omitted. */
   readonly facts: Partial<Record<FactName, readonly string[]>>;
-  /** Its head as it is written; empty: it has none. */
+  /** The raw front matter. Empty if there is none. */
   readonly head: string;
-  /** Markdown below the head. */
+  /** The Markdown after the front matter. */
   readonly body: string;
-  /** What cannot be read as it was meant, a line each. */
+  /** Parsing problems, one line each. */
   readonly complaints: readonly string[];
 }
 
-/** Of files that are read. */
+/** Extensions of the files that are read. */
 export const ENDINGS = /\.(md|markdown|mdown|txt)$/i;
 
 const MOST_VALUE = 300;
-/** Lines in which facts are looked for where there is no head: `**Date:** 2024-05-03`, `| Host | kv-1 |`. */
+/**
+ * Number of leading lines searched for metadata outside the front matter, such as `**Date:** 2024-05-03` or `| Host |
+ * kv-1 |`.
+ */
 const FIRST_LINES = 40;
 
-/** Reads one file. Nothing in it can run, and nothing in it is an error: what is not understood is still found by its words. */
+/**
+ * Parses one file. It never executes content and never fails. Text that cannot be parsed is still found by full-text
+ * search.
+ */
 export function readDocument(path: string, text: string): KnowledgeDocument {
   const name = path.replace(ENDINGS, '');
   const { head, written, body, complaints } = withoutHead(text);
@@ -59,7 +65,10 @@ interface Read extends Pick<KnowledgeDocument, 'head' | 'body' | 'complaints'> {
   readonly written: KnowledgeDocument['facts'];
 }
 
-/** A head is YAML between two lines `---`; one that is no mapping is a part of the text. */
+/**
+ * Splits off the front matter, which is YAML between two `---` lines. If it is not a mapping, it is scanned for
+ * metadata as plain text.
+ */
 function withoutHead(text: string): Read {
   const match = /^\s*---[ \t]*\n([\s\S]*?)^(?:---|\.\.\.)[ \t]*(?:\n|$)/m.exec(text);
   if (!match || text.slice(0, match.index).trim() !== '') return { head: '', written: {}, body: text, complaints: [] };
@@ -99,7 +108,10 @@ function textsOf(value: unknown): string[] {
   return [oneLine(String(value), MOST_VALUE)];
 }
 
-/** `Root cause: ...` in the first lines, and the first words below a heading like `## Root cause`. */
+/**
+ * Extracts metadata from leading lines such as `Root cause: ...`, and from the first paragraph under a heading such as
+ * `## Root cause`.
+ */
 function factsInText(body: string): KnowledgeDocument['facts'] {
   const lines = body.split('\n');
   const written = lines.slice(0, FIRST_LINES).flatMap((line) => {
@@ -125,7 +137,7 @@ function paragraphAfter(lines: readonly string[], from: number): string {
   return lines.slice(start, end === -1 ? undefined : end).join(' ');
 }
 
-/** From the most to the least likely to be a title: `# Title`, one that is underlined, a lesser heading. */
+/** Title patterns, most likely first: `# Title`, an underlined title, then a lower-level heading. */
 const HEADINGS = [
   /^#[ \t]+(.+?)[ \t]*#*$/m,
   /^(\S.*)\n=+[ \t]*$/m,
@@ -141,5 +153,5 @@ function headingIn(body: string): string | null {
   return null;
 }
 
-/** All that is known of it by name, for a search. */
+/** Returns all values of a metadata field as one searchable string. */
 export const factText = ({ facts }: KnowledgeDocument, name: FactName): string => (facts[name] ?? []).join(', ');

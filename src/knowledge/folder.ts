@@ -4,23 +4,23 @@ import { decodeText } from '../config/decode-text.js';
 import { inTurns } from '../util/in-turns.js';
 import { ENDINGS, type KnowledgeDocument, readDocument } from './document.js';
 
-/** More are not read: a folder with so many is no knowledge of a team. */
+/** Maximum number of files read. A larger folder is unlikely to be a team's knowledge base. */
 const MOST_FILES = 5_000;
-/** Of a longer one the beginning is read. */
+/** Maximum number of bytes read from the start of each file. */
 const MOST_BYTES = 256 * 1024;
 const MOST_DEPTH = 12;
-/** Files that say what a folder is, not what happened. */
+/** Matches files that describe the folder rather than an incident. */
 const ABOUT = /^(readme|changelog|license|contributing|template|_.*)\.[a-z]+$/i;
 const READ_AT_ONCE = 16;
 
-/** What lies in a folder of knowledge. */
+/** The contents of a knowledge folder. */
 export interface KnowledgeFolder {
   readonly documents: readonly KnowledgeDocument[];
-  /** Files that could not be read, and what was left out, a line each. */
+  /** Problems with unreadable or skipped files, one line each. */
   readonly complaints: readonly string[];
 }
 
-/** Reads the folder, and again only what changed since. A folder that is not there is empty. */
+/** Creates a folder reader that rereads only changed files. A missing folder counts as empty. */
 export function createFolderReader(): (folder: string) => Promise<KnowledgeFolder> {
   const kept = new Map<string, { readonly version: string; readonly document: KnowledgeDocument }>();
   const some = inTurns(READ_AT_ONCE);
@@ -59,7 +59,10 @@ export function createFolderReader(): (folder: string) => Promise<KnowledgeFolde
   }
 }
 
-/** Paths below the folder with `/`, the newest names last. Hidden folders and links to folders are passed over. */
+/**
+ * Lists relative paths with `/` separators, sorted by name so that the newest dated names come last. Skips hidden
+ * folders and symlinks to folders.
+ */
 async function filesBelow(folder: string, below = '', depth = 0): Promise<string[]> {
   const entries = await readdir(join(folder, below), { withFileTypes: true }).catch(
     (failure: NodeJS.ErrnoException) => {
@@ -78,7 +81,7 @@ async function filesBelow(folder: string, below = '', depth = 0): Promise<string
   return (await Promise.all(found)).flat();
 }
 
-/** The beginning of a file, whatever it was saved as. */
+/** Reads the start of a file as text, detecting its encoding. */
 export async function textOf(file: string): Promise<string> {
   const handle = await open(file, 'r');
   try {
@@ -89,10 +92,10 @@ export async function textOf(file: string): Promise<string> {
   }
 }
 
-/** What is no UTF-8 was saved by an older program of Windows. */
+/** Decodes text. Invalid UTF-8 is assumed to be Windows-1252, as saved by older Windows programs. */
 function asText(bytes: Uint8Array): string {
   const text = decodeText(bytes);
-  // A letter that the bound cuts in two is lost, too.
+  // Ignore the end, where the size limit may have cut a character in two.
   if (!text.slice(0, -4).includes('\ufffd')) return text;
   return new TextDecoder('windows-1252').decode(bytes).replaceAll(/\r\n?/g, '\n');
 }

@@ -9,19 +9,22 @@ const Entry = z
   .describe('what was forgotten');
 const Entries = z.array(Entry);
 
-/** A document that is no longer found. Its file stays as it is: taking the entry away brings it back. */
+/** A document that is excluded from searches. Its file is left unchanged, so removing the entry restores it. */
 export type Forgotten = z.infer<typeof Entry>;
 
 const fileIn = (folder: string): string => join(folder, 'forgotten.yaml');
 
-/** Throws `MEDIC_CONFIG_*` with line and column: nobody wants to be reminded of what he struck out because of a typing error. */
+/**
+ * Reads the list of excluded documents. Throws `MEDIC_CONFIG_*` with line and column, so that a typo cannot silently
+ * bring them back.
+ */
 export async function readForgotten(folder: string): Promise<readonly Forgotten[]> {
   const path = fileIn(folder);
   const written = await readConfigText(path).catch(() => null);
   return written === null || written.text.trim() === '' ? [] : parseYaml({ path, text: written.text }, Entries);
 }
 
-/** Adds an entry; one that is there already is replaced. */
+/** Adds an entry, replacing any existing entry with the same name. */
 export async function forget(folder: string, entry: Forgotten): Promise<string> {
   const others = (await readForgotten(folder)).filter(({ name }) => name !== entry.name);
   await writeForPeople(fileIn(folder), stringify([...others, entry], { lineWidth: 0 }));

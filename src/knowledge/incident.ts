@@ -1,19 +1,20 @@
 import type { Cause } from '../domain/diagnosis/cause.js';
 import { factText, type KnowledgeDocument } from './document.js';
 
-/** What a document says of the cause of one incident. */
+/** The cause of an incident, according to a document. */
 export interface KnownCause extends Cause {
-  /** A proof said so, or a person. Else it was only believed. */
+  /** True if verification or a person confirmed the cause. Otherwise it is only a hypothesis. */
   readonly isSure: boolean;
-  /** What Medic had drafted, where a person wrote another one. */
+  /** The cause that Medic drafted, if a person replaced it with another. */
   readonly corrected: string | null;
 }
 
 /**
- * The cause that a document names, if it is one of the subject's: written as `process-dead/tikv-2`, or as `process-dead` with a node
- * beside it. What a person wrote over a draft of Medic is that person's word.
+ * Returns the cause that a document names, if the subject knows its class. The cause is written as
+ * `process-dead/tikv-2`, or as `process-dead` with a separate node field. A cause that a person wrote over Medic's
+ * draft counts as confirmed.
  *
- * @param classes - those of the subject
+ * @param classes - The subject's cause classes.
  */
 export function causeIn(document: KnowledgeDocument, classes: readonly string[]): KnownCause | null {
   const written = factText(document, 'cause').trim();
@@ -28,7 +29,9 @@ export function causeIn(document: KnowledgeDocument, classes: readonly string[])
 
 const isYes = (text: string): boolean => text !== '' && !/^(no|false|nein|non)$/i.test(text);
 
-/** What Medic wrote into its draft: the cause, and the hash of the text. `null`: it drafted nothing of it. */
+/**
+ * Returns the cause and the text hash that Medic recorded in its draft, or `null` if Medic did not draft the document.
+ */
 export function draftOf(document: KnowledgeDocument): readonly [cause: string, text: string] | null {
   const match = /^(\S+) ([0-9a-f]{12})$/.exec(factText(document, 'drafted'));
   return match?.[1] && match[2] ? [match[1], match[2]] : null;

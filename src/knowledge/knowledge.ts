@@ -11,18 +11,18 @@ import { type Question, recallFrom } from './recall.js';
 import { indexOf, type KnowledgeSearch } from './search.js';
 import { writeForPeople } from './write-for-people.js';
 
-/** What a team knows, as files in a folder of theirs. */
+/** A team's knowledge base, stored as files in a folder that the team owns. */
 export interface KnowledgeBase {
-  /** What it has, without what was forgotten. */
+  /** Returns all documents except the forgotten ones. */
   read(): Promise<KnowledgeFolder & { readonly search: KnowledgeSearch }>;
   recall(question: Question): Promise<Omit<Recollection, 'settings'>>;
-  /** The newest document that names a setting; `null`: none does. */
+  /** Returns the name of the newest document that mentions a setting, or `null` if none does. */
   naming(setting: string): Promise<string | null>;
-  /** Writes the draft of a post-mortem, unless people have edited the one that is there. */
+  /** Writes a draft post-mortem, unless the existing one has been edited. */
   learn(ticket: Ticket): Promise<Drafted>;
 }
 
-/** @param folder - where it is now: medic.yaml may name another one at any time */
+/** @param folder - Returns the current folder, which medic.yaml may change at any time. */
 export function createKnowledge(folder: () => Promise<string>): KnowledgeBase {
   const readFolder = createFolderReader();
   let indexed: { readonly documents: readonly KnowledgeDocument[]; readonly search: KnowledgeSearch } | null = null;
@@ -59,7 +59,7 @@ export function createKnowledge(folder: () => Promise<string>): KnowledgeBase {
   };
 }
 
-/** People wrote into it: the text is another one than Medic drafted, or its head names another cause. */
+/** Checks whether a person edited a draft, by changing either its text or the cause in its front matter. */
 export function isEdited(name: string, text: string): boolean {
   const document = readDocument(name, text);
   const draft = draftOf(document);

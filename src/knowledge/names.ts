@@ -1,9 +1,9 @@
 /*
- * What people call the facts of an incident, in the heads and headings of their files. Read without case, blanks, accents and
- * punctuation, so that `Root Cause`, `root_cause` and `rootCause` are one.
+ * Names that people use for incident metadata in front matter and headings. Matching ignores case, whitespace, accents
+ * and punctuation, so `Root Cause`, `root_cause` and `rootCause` are equivalent.
  */
 
-/** What is known of an incident or a runbook beside its text. */
+/** The metadata fields of an incident or runbook, with their aliases. */
 export const FACTS = {
   title: ['title', 'name', 'titel', 'titre', 'titulo', 'titolo', 'subject line', '标题', 'タイトル'],
   date: [
@@ -71,7 +71,7 @@ export const FACTS = {
 
 export type FactName = keyof typeof FACTS;
 
-/** Letters and digits of any script, nothing else. */
+/** Normalizes text to lower-case letters and digits of any script. */
 const bare = (text: string): string =>
   text
     .normalize('NFKD')
@@ -82,5 +82,5 @@ const BY_NAME: ReadonlyMap<string, FactName> = new Map(
   (Object.keys(FACTS) as FactName[]).flatMap((fact) => FACTS[fact].map((name) => [bare(name), fact] as const)),
 );
 
-/** Which fact a key or a heading names; `null`: none. */
+/** Returns the metadata field that a key or heading refers to, or `null` if there is none. */
 export const factNamed = (written: string): FactName | null => BY_NAME.get(bare(written)) ?? null;

@@ -12,15 +12,18 @@ import { beganAt, everyViolation, type Ticket, targetOf } from '../domain/ticket
 import type { TrailEvent } from '../domain/ticket/trail.js';
 import { unfoundedClaims } from './claims.js';
 
-/** A post-mortem as Medic drafts it. */
+/** A post-mortem drafted by Medic. */
 export interface Draft {
   /** `post-mortems/2026-12-24-tikv-12` */
   readonly name: string;
-  /** The file: a head for searches, and Markdown for people. */
+  /** The file content: front matter for searching, followed by Markdown for readers. */
   readonly text: string;
 }
 
-/** What happened, why as far as evidence tells, and what is open. The ticket is the only source. */
+/**
+ * Drafts a post-mortem covering what happened, the cause as far as the evidence shows it, and open questions. The
+ * ticket is the only source.
+ */
 export function draftPostMortem(ticket: Ticket): Draft {
   const belief = leading(ticket.board);
   const cause = belief && isFounded(belief) ? belief : null;
@@ -54,15 +57,18 @@ export function draftPostMortem(ticket: Ticket): Draft {
   return { name: draftName(ticket), text: `---\n${head}---\n\n${body}` };
 }
 
-/** The name of its file; a day and a ticket have one post-mortem. */
+/** Returns the draft's file name. There is one post-mortem per date and ticket. */
 export const draftName = ({ id, openedAt }: Pick<Ticket, 'id' | 'openedAt'>): string =>
   `post-mortems/${openedAt.slice(0, 10)}-${id.replace('/', '-')}`;
 
-/** Tells whether people changed a text since it was drafted. */
+/** Hashes a draft's text, so that later edits can be detected. */
 export const draftHash = (body: string): string =>
   createHash('sha256').update(body.replace(/\s+/g, ' ').trim()).digest('hex').slice(0, 12);
 
-/** The rule that holds for people holds here, too: a draft that breaks it is a bug and is not written. */
+/**
+ * Applies the evidence rule for human authors to Medic's own draft. A draft that breaks it indicates a bug and is not
+ * written.
+ */
 function refuseUnfounded(ticket: Ticket, body: string): void {
   const [first] = unfoundedClaims(body, new Set(ticket.evidence.map(({ id }) => id)));
   if (first) throw new Error(`the draft claims without evidence, line ${first.line}: ${first.sentence} (${first.why})`);
@@ -87,12 +93,14 @@ function headOf(ticket: Ticket, { cause, body }: { readonly cause: Hypothesis | 
     cure: cures.size > 0 ? [...cures] : null,
     outcome: ticket.phase,
     ...(contradicts.length > 0 ? { contradicts } : {}),
-    // Medic reads from it what people changed.
+    // Medic uses this field to detect later edits.
     drafted: `${named ?? '-'} ${draftHash(body)}`,
   };
 }
 
-/** What was remembered of the same symptom, and turned out to be something else this time. */
+/**
+ * Returns the recalled incident that had the same symptom but suggested a cause that turned out to be wrong this time.
+ */
 function contradicted({ memory }: Ticket, cause: Hypothesis | null): string[] {
   if (!memory?.likely || cause?.status !== 'confirmed' || cause.cause.class === memory.likely) return [];
   const misled = memory.hits.find((hit) => hit.cause.startsWith(`${memory.likely}/`) && !hit.contradicted);
@@ -158,7 +166,7 @@ function undone({ trail }: Ticket): string[] {
   );
 }
 
-/** What a reader of the story needs; samples, turns and reminders stand in the report. */
+/** Event types shown in the post-mortem's timeline. Samples, turns and reminders appear only in the report. */
 const TOLD: readonly TrailEvent['type'][] = [
   ...(['filed', 'recalled', 'sighted', 'cleared', 'proposed', 'asked', 'decided', 'amended', 'taken', 'hint'] as const),
   ...(['acted', 'undid', 'proof', 'concluded', 'escalated', 'closed'] as const),

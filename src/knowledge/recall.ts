@@ -13,16 +13,16 @@ import { factText, type KnowledgeDocument } from './document.js';
 import { causeIn, type KnownCause } from './incident.js';
 import type { KnowledgeSearch } from './search.js';
 
-/** What is to be remembered about. */
+/** A search for knowledge related to an incident. */
 export interface Question {
   readonly subject: string;
   readonly violations: readonly Violation[];
-  /** Classes of causes that the subject knows, with what people call them. */
+  /** The cause classes that the subject knows, with their display titles. */
   readonly causes: readonly { readonly class: string; readonly title: string }[];
   readonly now: Instant;
 }
 
-/** Of the folder that is searched. */
+/** The documents and search index of a knowledge folder. */
 export interface Knowledge {
   readonly documents: readonly KnowledgeDocument[];
   readonly search: KnowledgeSearch;
@@ -31,20 +31,22 @@ export interface Knowledge {
 const MOST_HITS = 5;
 const MOST_EXCERPT = 300;
 const DAY_MS = 86_400_000;
-/** Of the best one: what is less like it than that is about something else. */
+/** Minimum similarity, relative to the best match. Documents below it are considered unrelated. */
 const LIKE = 0.25;
 
-/** A document with what it has in common with the question. */
+/** A document, and how it matches the question. */
 interface Match {
   readonly document: KnowledgeDocument;
   readonly cause: KnownCause | null;
   readonly isSameSymptom: boolean;
   readonly isSameNode: boolean;
-  /** 0 to 1, by its words. */
+  /** Text similarity, from 0 to 1. */
   readonly likeness: number;
 }
 
-/** What earlier incidents and runbooks tell: by symptom, node and cause first, then by how alike the words are. */
+/**
+ * Finds relevant past incidents and runbooks. Ranks them by symptom, node and cause first, and then by text similarity.
+ */
 export function recallFrom({ documents, search }: Knowledge, question: Question): Omit<Recollection, 'settings'> {
   const alike = matchesFor({ documents, search }, question);
   const contradictions = contradictionsIn(documents);
@@ -90,7 +92,7 @@ interface Known {
   readonly question: Question;
 }
 
-/** What is known of the cause that it most likely has, whatever its symptoms were called there: runbooks, above all. */
+/** Finds further documents about the most likely cause, whatever symptoms they list. These are mainly runbooks. */
 function ofCause(likely: string | null, { documents, alike, question }: Known): Match[] {
   if (likely === null) return [];
   const classes = question.causes.map((cause) => cause.class);
@@ -102,11 +104,14 @@ function ofCause(likely: string | null, { documents, alike, question }: Known): 
   });
 }
 
-/** A ticket of another cluster. */
+/** Checks whether a document is about a ticket of another cluster. */
 const isOfAnother = (document: KnowledgeDocument, { subject }: Question): boolean =>
   document.facts.ticket !== undefined && factText(document, 'subject') !== subject;
 
-/** Trouble that is no node's has none to compare. */
+/**
+ * Checks whether a document names one of the affected nodes. A problem without a node matches only documents that name
+ * none.
+ */
 const isAbout = (written: readonly Target[], nodes: ReadonlySet<Target>): boolean =>
   nodes.size === 0 ? written.length === 0 : written.some((node) => nodes.has(node));
 
@@ -118,7 +123,10 @@ const rank = ({ isSameSymptom, isSameNode, likeness, cause }: Match): number =>
 
 const byDate = (a: Match, b: Match): number => (a.document.at ?? '').localeCompare(b.document.at ?? '');
 
-/** The class that more than half of what was proven with this symptom had; those of the same node speak first. */
+/**
+ * Returns the cause class of more than half of the confirmed incidents with this symptom. Uses only incidents on the
+ * same node if there are any.
+ */
 function likelyCause(matches: readonly Match[]): string | null {
   const known = matches.filter(({ isSameSymptom, cause }) => isSameSymptom && cause?.isSure);
   const ofNode = known.filter(({ isSameNode }) => isSameNode);
@@ -126,7 +134,7 @@ function likelyCause(matches: readonly Match[]): string | null {
   return classes.find((one) => classes.filter((other) => other === one).length > classes.length / 2) ?? null;
 }
 
-/** Causes that were proven so often on one target within the week that another cure is due. */
+/** Finds causes that were confirmed on one target so often within a week that a different fix is needed. */
 function recurringIn(matches: readonly Match[], now: Instant): Recurrence[] {
   const lately = matches
     .filter(({ document, cause }) => cause?.isSure && isWithinWeek(document, now))
@@ -146,10 +154,10 @@ function recurringIn(matches: readonly Match[], now: Instant): Recurrence[] {
 const isWithinWeek = ({ at }: KnowledgeDocument, now: Instant): boolean =>
   at !== null && between(at, now) >= 0 && between(at, now) < RECURRENCE_DAYS * DAY_MS;
 
-/** By its ticket, if it is of one. */
+/** Returns the document's ticket ID if it has one, and otherwise its name. */
 const nameOf = (document: KnowledgeDocument): string => factText(document, 'ticket') || document.name;
 
-/** What later post-mortems found otherwise, by the name of the earlier document. */
+/** Maps the name of each contradicted document to the later post-mortem that contradicts it. */
 function contradictionsIn(documents: readonly KnowledgeDocument[]): ReadonlyMap<string, string> {
   return new Map(
     documents.flatMap((document) =>
@@ -181,7 +189,7 @@ function whyFound({ isSameSymptom, isSameNode, likeness }: Match): string {
   return isSameNode ? 'the same node, and alike' : `alike by ${Math.round(likeness * 100)} %`;
 }
 
-/** `4 days ago` */
+/** Formats an age, such as `4 days ago`. */
 export function ageWords(at: Instant | null, now: Instant): string {
   if (at === null) return 'of unknown age:';
   const days = Math.floor(between(at, now) / DAY_MS);
@@ -190,7 +198,7 @@ export function ageWords(at: Instant | null, now: Instant): string {
   return days < 730 ? `${Math.floor(days / 30)} months ago` : `${Math.floor(days / 365)} years ago`;
 }
 
-/** The first words that are no heading and no table. */
+/** Returns the start of the text, skipping headings and tables. */
 function excerptOf({ body }: KnowledgeDocument): string {
   const lines = body.split('\n').filter((line) => !/^\s*([#|>`=-]|$)/.test(line));
   return oneLine(lines.join(' '), MOST_EXCERPT);

@@ -4,7 +4,7 @@ import { factText, type KnowledgeDocument } from './document.js';
 import { draftOf } from './incident.js';
 import { draftHash } from './post-mortem.js';
 
-/** What is to be said of one document: what could not be read, what it claims without evidence, what people changed. */
+/** Reviews one document for parsing problems, claims without evidence and human edits. */
 export function reviewOf(document: KnowledgeDocument): Finding[] {
   const { name, complaints } = document;
   const claims = claimsWithout(document).map(({ sentence, why }) => `"${sentence.slice(0, 80)}": ${why}`);
@@ -12,7 +12,10 @@ export function reviewOf(document: KnowledgeDocument): Finding[] {
   return wrong.length > 0 ? wrong : [ok(name, changesIn(document) ?? readAs(document))];
 }
 
-/** Only post-mortems of tickets have evidence to cite; what people wrote before there was a Medic is theirs. */
+/**
+ * Finds claims that cite no evidence. Only post-mortems drafted from tickets have evidence to cite, so other documents
+ * are not checked.
+ */
 export function claimsWithout(document: KnowledgeDocument): readonly Unfounded[] {
   if (!document.facts.ticket || !document.facts.drafted) return [];
   const evidence = document.body.split(/^## Evidence$/m)[1] ?? '';
@@ -20,7 +23,7 @@ export function claimsWithout(document: KnowledgeDocument): readonly Unfounded[]
   return unfoundedClaims(document.body, known);
 }
 
-/** What a person made of Medic's draft; `null`: nothing, or it is no draft. */
+/** Describes whether and how a person changed Medic's draft. Returns `null` if the document is not a draft. */
 function changesIn(document: KnowledgeDocument): string | null {
   const draft = draftOf(document);
   if (!draft) return null;
@@ -30,7 +33,7 @@ function changesIn(document: KnowledgeDocument): string | null {
   return draftHash(document.body) === hash ? 'as it was drafted' : 'edited';
 }
 
-/** How Medic reads what people wrote in their own way. */
+/** Summarizes the metadata that Medic extracted from a human-written document. */
 function readAs({ title, at, facts }: KnowledgeDocument): string {
   const { title: _, date, drafted, ...others } = facts;
   const told = Object.entries(others).map(([fact, values]) => `${fact} ${values.join(', ')}`);

@@ -1,18 +1,21 @@
 import MiniSearch from 'minisearch';
 import { factText, type KnowledgeDocument } from './document.js';
 
-/** Documents by their words, the likeliest first. */
+/** Full-text search over documents, best match first. */
 export interface KnowledgeSearch {
-  /** `score` is comparable within one answer only. */
+  /** Scores are comparable only within one result list. */
   find(words: string): readonly { readonly document: KnowledgeDocument; readonly score: number }[];
 }
 
 const FIELDS = ['title', 'symptoms', 'cause', 'node', 'cure', 'text'] as const;
 const BOOST = { title: 3, symptoms: 4, cause: 3, node: 4, cure: 1.5, text: 1 };
-/** Of the text of one document: a log that was pasted in must not outweigh the rest. */
+/** Maximum indexed text per document, so that a pasted log does not outweigh everything else. */
 const MOST_TEXT = 32 * 1024;
 
-/** An index over all documents, in memory: files are the truth, and it is made anew when they change. */
+/**
+ * Builds an in-memory index of all documents. The files are the source of truth, and the index is rebuilt when they
+ * change.
+ */
 export function indexOf(documents: readonly KnowledgeDocument[]): KnowledgeSearch {
   const index = new MiniSearch<Record<string, string | number>>({
     fields: [...FIELDS],
@@ -20,7 +23,7 @@ export function indexOf(documents: readonly KnowledgeDocument[]): KnowledgeSearc
     processTerm: folded,
     searchOptions: {
       boost: BOOST,
-      // Names like tikv-2 and tikv-3 differ in one letter.
+      // No fuzzy matching for names such as tikv-2 and tikv-3, which differ by one character.
       fuzzy: (term) => (/\d/.test(term) || term.length < 6 ? false : 0.2),
       prefix: (term) => term.length > 3 && !/\d/.test(term),
     },
@@ -43,10 +46,10 @@ const entryOf = (document: KnowledgeDocument, id: number) => ({
 });
 
 const SEGMENTS = new Intl.Segmenter(undefined, { granularity: 'word' });
-/** Scripts that put no blanks between words. */
+/** Scripts that do not put spaces between words. */
 const UNSPACED = /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Thai}]/u;
 
-/** `tikv-2` is one word, and `tikv` finds it, too. */
+/** Tokenizes text. `tikv-2` is indexed as one word and also by its parts, so `tikv` matches it. */
 export function wordsOf(text: string): string[] {
   const names = text.match(/[\p{L}\p{N}][\p{L}\p{N}\p{M}._:/-]*/gu) ?? [];
   return names.flatMap((name) => {
@@ -58,5 +61,5 @@ export function wordsOf(text: string): string[] {
   });
 }
 
-/** Without case and accents. */
+/** Removes case and accents from a term. */
 const folded = (term: string): string => term.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase();

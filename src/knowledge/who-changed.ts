@@ -4,8 +4,9 @@ import { oneLine } from '../domain/text/plain-text.js';
 const WITHIN_MS = 3_000;
 
 /**
- * Who wrote a setting into the repository that the folder is in, and with which words: configurations of clusters are often kept beside
- * what is known of them. `null`: nobody did, it is no repository, or it is too large to tell soon.
+ * Finds the author and message of the last commit that added or removed a setting in the repository containing the
+ * folder. Cluster configuration is often stored beside its documentation. Returns `null` if there is no such commit, no
+ * repository, or the search times out.
  */
 export async function whoChanged(folder: string, setting: string): Promise<string | null> {
   const key = setting.split('.').at(-1) ?? setting;

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { sayingFull } from '../evidence/write-atomically.js';
 
 /**
- * Writes a file into a folder of people's own: whole or not at all, to be read and edited by whoever may do that with the folder.
+ * Writes a file atomically into a user-owned folder, so that the folder's users can read and edit it.
  *
  * @throws MedicError `MEDIC_DISK_FULL`
  */
@@ -16,7 +16,7 @@ export const writeForPeople = (path: string, text: string): Promise<void> =>
     const draft = join(folder, `.${randomUUID()}.tmp`);
     try {
       await writeFile(draft, text, { flag: 'wx' });
-      // Only root may give files away, and root would else leave some that nobody can edit.
+      // Only root can change ownership, and without this it would leave files that the folder's owner cannot edit.
       if (process.getuid?.() === 0)
         for (const one of [draft, ...(made === undefined ? [] : [made])]) await chown(one, uid, gid);
       await rename(draft, path);

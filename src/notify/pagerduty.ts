@@ -3,7 +3,9 @@ import type { Severity } from '../domain/monitor/violation.js';
 import type { Notification } from '../domain/ticket/notification.js';
 
 const SUMMARY_CHARACTERS = 1_024;
-/** PagerDuty refuses events above 512 KB; a brief is far below, unless a log line is not. */
+/**
+ * PagerDuty rejects events larger than 512 KB. A handoff summary is far smaller, unless it contains a huge log line.
+ */
 const TEXT_CHARACTERS = 20_000;
 
 const SEVERITIES: Readonly<Record<Severity, 'critical' | 'error' | 'warning' | 'info'>> = {
@@ -13,17 +15,20 @@ const SEVERITIES: Readonly<Record<Severity, 'critical' | 'error' | 'warning' | '
   info: 'info',
 };
 
-/** Needs a person anew. An alert that somebody acknowledged pages nobody for what joins it, so it is resolved first. */
+/**
+ * Checks whether a notification must page again. Events added to an acknowledged alert page no one, so the alert is
+ * resolved first.
+ */
 export const pagesAgain = ({ kind, over }: Notification): boolean =>
   !over && ['needs-you', 'escalated', 'budget', 'trouble'].includes(kind);
 
-/** Opens an alert where there is none. */
+/** Checks whether a notification opens an alert if none exists. */
 export const opensAlert = ({ kind, over }: Notification): boolean => !over && kind !== 'closed' && kind !== 'taken';
 
 /**
- * The body for PagerDuty's Events API v2. One ticket is one alert: its id is the `dedup_key`, so what follows joins it, and the
- * end of the ticket resolves it. Somebody who takes the ticket acknowledges it. The budget, and each trouble of Medic itself, is
- * one as well.
+ * Builds the body for PagerDuty's Events API v2. Each ticket is one alert, with the ticket ID in the `dedup_key`, so
+ * later events join that alert. Taking the ticket acknowledges the alert, and closing it resolves the alert. The budget
+ * and each problem with Medic itself also get one alert each.
  */
 export function pagerDutyBody(notification: Notification, routingKey: string): string {
   const { kind, ticket, at, severity, title, text, next, event, about, over } = notification;

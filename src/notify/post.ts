@@ -1,7 +1,10 @@
 import { fetchOutside } from '../host/through-proxy.js';
 import type { NotifyRequest } from './request.js';
 
-/** `again`: it may go better later. `refused`: the same request will never be taken. */
+/**
+ * The result of a delivery attempt. `again` means that a retry may succeed. `refused` means that the same request will
+ * never be accepted.
+ */
 export type Delivery =
   | { readonly outcome: 'delivered'; readonly status: number }
   | { readonly outcome: 'again'; readonly why: string; readonly afterMs: number | null }
@@ -16,7 +19,7 @@ export interface PostOptions {
 const ANSWER_CHARACTERS = 200;
 const SOON_AGAIN = [408, 425, 429];
 
-/** Sends one request, once. Redirects are not followed: they could lead a secret elsewhere. */
+/** Sends one request without retrying. Redirects are not followed, because they could leak a secret. */
 export async function post({ request, withinMs, signal }: PostOptions): Promise<Delivery> {
   const { url, headers, body } = request;
   try {
@@ -37,7 +40,7 @@ function deliveryOf({ status, headers }: Response, said: string): Delivery {
   return { outcome: 'again', why, afterMs: seconds > 0 ? seconds * 1_000 : null };
 }
 
-/** Without the address, which may be the secret. */
+/** Describes a failure without including the URL, which may itself be the secret. */
 function whyOf(error: unknown): string {
   if (error instanceof DOMException && error.name === 'TimeoutError') return 'it did not answer in time';
   const { cause } = error as { cause?: { code?: string } };

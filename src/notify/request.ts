@@ -5,7 +5,7 @@ import { pagerDutyBody } from './pagerduty.js';
 import { slackBody } from './slack.js';
 import { signed, webhookBody } from './webhook.js';
 
-/** One POST. The address and the body may hold a secret: never log either. */
+/** A POST request. Never log the URL or the body, because either may contain a secret. */
 export interface NotifyRequest {
   readonly url: string;
   readonly headers: Readonly<Record<string, string>>;
@@ -16,13 +16,13 @@ export interface RequestOptions {
   readonly target: NotifyTarget;
   readonly notification: Notification;
   readonly secret: (source: SecretOf) => Promise<string>;
-  /** Ms since 1970, for the signature. */
+  /** Current time in epoch ms, for the signature. */
   readonly now: number;
 }
 
 type SecretOf = Extract<NotifyTarget, { type: 'webhook' }>['secret'];
 
-/** What a target expects of a notification. Throws what `secret` throws. */
+/** Builds a notification request in the format that the target expects. Propagates errors from `secret`. */
 export async function requestOf({ target, notification: told, secret, now }: RequestOptions): Promise<NotifyRequest> {
   const notification = fitToShow(told);
   switch (target.type) {

@@ -1,12 +1,12 @@
 import { beyondTitle, type Notification } from '../domain/ticket/notification.js';
 
-/** Limits of Slack's blocks; what is longer is refused as a whole, and so is a text without a character. */
+/** Slack block limits. Slack rejects the whole message if a text is too long or is empty. */
 const HEADER_CHARACTERS = 150;
 const SECTION_CHARACTERS = 3_000;
 
 /**
- * The body for an incoming webhook of Slack: a heading, the text, and what to type next. What a log line or a model wrote is shown
- * as it is: `plain_text` knows no mark-up, no mention and no link.
+ * Builds the body for a Slack incoming webhook: a heading, the text and the next command to run. Text from logs or a
+ * model is shown literally, because `plain_text` has no markup, mentions or links.
  */
 export function slackBody(notification: Notification): string {
   const { title, next, severity, event } = notification;
@@ -27,10 +27,10 @@ export function slackBody(notification: Notification): string {
 
 const plain = (text: string, characters: number) => ({ type: 'plain_text', text: cut(text, characters), emoji: false });
 
-/** Where Slack reads mark-up nevertheless, these three characters begin every mention and link. */
+/** Escapes the three characters that Slack uses for mentions and links, for fields where it does parse markup. */
 const escaped = (text: string): string => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 
-/** Never in the middle of a character. */
+/** Truncates text without splitting a surrogate pair. */
 function cut(text: string, characters: number): string {
   if (text.length <= characters) return text;
   return `${text.slice(0, characters - 1).replace(/[\uD800-\uDBFF]$/, '')}…`;

@@ -6,8 +6,8 @@ export const webhookBody = (notification: Notification): string =>
   JSON.stringify({ apiVersion: 'medic/v1', kind: 'notification', value: notification });
 
 /**
- * Headers by which a receiver knows the sender: HMAC-SHA256 over `TIMESTAMP.BODY`, the timestamp in seconds since 1970.
- * It refuses what is older than some minutes, so that nothing can be sent again by somebody else later.
+ * Builds the headers that authenticate the sender: HMAC-SHA256 over `TIMESTAMP.BODY`, with the timestamp in epoch
+ * seconds. The receiver should reject requests older than a few minutes, to prevent replay attacks.
  */
 export function signed({ body, secret, now }: { body: string; secret: string; now: number }): Record<string, string> {
   const timestamp = String(Math.floor(now / 1000));

@@ -12,13 +12,15 @@ const CHECK_MS = 20_000;
 const RUN_MS = 60_000;
 const PLAY_MS = 300_000;
 
-/** A playbook and its plays, by the `play` of a step. */
+/** A playbook and its prepared plays, keyed by each step's `play`. */
 export interface ReadyPlaybook {
   readonly playbook: LoadedPlaybook;
   readonly plays: ReadonlyMap<string, ReadyPlay>;
 }
 
-/** The subject with the playbooks that are made for its type: each step is an action, so that all that is true of actions is true of it. */
+/**
+ * Extends a subject with the playbooks for its type. Each step becomes an action, so all rules for actions apply to it.
+ */
 export function withPlaybooks<P>(subject: Subject<P>, ready: readonly ReadyPlaybook[]): Subject<P> {
   if (ready.length === 0) return subject;
   return {
@@ -63,7 +65,10 @@ function actionsOf<P>(ready: ReadyPlaybook, subject: Subject<P>): readonly Actio
   });
 }
 
-/** A step that is typed on a host. Whether it may run rests on the checks before it, and on who approved it. */
+/**
+ * Builds the action for a step that runs a command on a host. Whether it may run depends on the preceding checks and on
+ * who approved it.
+ */
 function typed<P>(step: PlaybookStep, ready: ReadyPlaybook, subject: Subject<P>): Omit<Action<P>, 'name' | 'cures'> {
   const filled = (picture: P, target: Target) =>
     valuesFor(step, ready, { ...subject.parametersOf?.(picture, target), target });
@@ -83,7 +88,7 @@ function typed<P>(step: PlaybookStep, ready: ReadyPlaybook, subject: Subject<P>)
   };
 }
 
-/** Values that are the same for every target. */
+/** Returns the parameter values that are the same for every target. */
 const constantsOf = ({ parameters }: LoadedPlaybook): Readonly<Record<string, string>> =>
   Object.fromEntries(
     Object.entries(parameters).flatMap(([name, { from, default: value }]) =>
@@ -98,7 +103,7 @@ const tried =
     return typed.kind === 'shell' ? { ...typed, command: asTrial(typed.command) } : typed;
   };
 
-/** What is not known of a target keeps the step from running. */
+/** Resolves a step's values for a target. An unknown value prevents the step from running. */
 function valuesFor(step: PlaybookStep, { playbook }: ReadyPlaybook, facts: Readonly<Record<string, string>>): Filled {
   const filled = valuesOf(playbook.parameters, facts);
   if ('missing' in filled) return filled;
@@ -113,7 +118,10 @@ function valuesFor(step: PlaybookStep, { playbook }: ReadyPlaybook, facts: Reado
 
 type Typed = Pick<PlaybookStep, 'check' | 'run' | 'play' | 'on' | 'variables'>;
 
-/** Where something is not known the call names it, and the precondition keeps it from running. */
+/**
+ * Builds a step's call. Unknown values remain as placeholders, and the precondition then prevents the call from
+ * running.
+ */
 function callOf(
   { check, run, play, on = '{{host}}', variables = {} }: Typed,
   { plays }: ReadyPlaybook,

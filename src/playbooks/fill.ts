@@ -1,19 +1,22 @@
 import type { PlaybookParameter } from '../config/playbook.js';
 
-/** Values of the parameters, by name; or, in words, what is not known. */
+/** Parameter values by name, or a description of what is missing. */
 export type Filled = { readonly values: Readonly<Record<string, string>> } | { readonly missing: string };
 
-/** None of them can end a word of a shell, so they stand in a command as they are. */
+/**
+ * Allowed formats by parameter type. None can end a shell word, so values can be inserted into a command without
+ * quoting.
+ */
 const FORMS: Readonly<Record<Exclude<PlaybookParameter['type'], 'text'>, RegExp>> = {
   name: /^[A-Za-z0-9][A-Za-z0-9._:@-]{0,252}$/,
   path: /^\/[A-Za-z0-9._:@+/-]{0,1000}$/,
   integer: /^-?\d{1,15}$/,
 };
 
-/** It is one word of a shell, whoever wrote it. */
+/** Checks whether text is a valid name, which is always a single shell word whatever its source. */
 export const isName = (text: string): boolean => FORMS.name.test(text);
 
-/** Gives each parameter its value: the fact about the target, or the default. */
+/** Resolves each parameter from a fact about the target, or otherwise from its default. */
 export function valuesOf(
   parameters: Readonly<Record<string, PlaybookParameter>>,
   facts: Readonly<Record<string, string>>,
@@ -38,7 +41,7 @@ function faultOf(value: string, { type, min = -Infinity, max = Infinity }: Playb
 
 const PLACE = /\{\{\s*([a-zA-Z]\w*)\s*\}\}/g;
 
-/** Names between `{{` and `}}`. */
+/** Returns the placeholder names between `{{` and `}}`. */
 export const namesIn = (text: string): readonly string[] => [...text.matchAll(PLACE)].map(([, name]) => name ?? '');
 
 export const fill = (text: string, values: Readonly<Record<string, string>>): string =>

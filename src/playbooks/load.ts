@@ -8,20 +8,20 @@ import { readPlay } from './ansible/play.js';
 import { type Project, readProject } from './ansible/project.js';
 import { namesIn } from './fill.js';
 
-/** A playbook with all that it runs. */
+/** A playbook together with everything that it runs. */
 export interface LoadedPlaybook extends PlaybookText {
   readonly file: string;
-  /** Of the file, and of everything that its plays could load. */
+  /** Hash of the playbook file and everything that its plays could load. */
   readonly sha256: string;
   readonly isShipped: boolean;
-  /** The folders of its plays, by the `play` of a step. */
+  /** The project folders of its plays, keyed by each step's `play`. */
   readonly projects: ReadonlyMap<string, Project>;
 }
 
-/** Facts that any subject may tell of a target; a playbook may name them without a parameter. */
+/** Facts about a target that any subject may provide. A playbook can use them without declaring a parameter. */
 const FACTS = ['target', 'host', 'unit'];
 
-/** All playbooks of a folder, by name. Throws `MEDIC_CONFIG_*` for the first that has a mistake. */
+/** Loads all playbooks in a folder, sorted by name. Throws `MEDIC_CONFIG_*` for the first invalid one. */
 export async function loadPlaybooks(folder: string, isShipped = false): Promise<readonly LoadedPlaybook[]> {
   const names = await readdir(folder).catch((failure: Error) => {
     throw new MedicError('MEDIC_CONFIG_UNREADABLE', `${folder}  ${failure.message}`);
@@ -30,7 +30,7 @@ export async function loadPlaybooks(folder: string, isShipped = false): Promise<
   return Promise.all(files.map((name) => loadPlaybook(join(folder, name), isShipped)));
 }
 
-/** Throws `MEDIC_CONFIG_*` with file, line and column. */
+/** Loads one playbook. Throws `MEDIC_CONFIG_*` with file, line and column. */
 export async function loadPlaybook(file: string, isShipped = false): Promise<LoadedPlaybook> {
   const { text, sha256 } = await readConfigText(file);
   const playbook = parsePlaybook({ path: file, text });
@@ -55,7 +55,10 @@ function hashOf(own: string, projects: ReadonlyMap<string, Project>): string {
   return hash.digest('hex');
 }
 
-/** Each `{{name}}` must be a parameter, or a fact; text of people has no place in a command. */
+/**
+ * Validates placeholders and returns the first problem. Each `{{name}}` must be a parameter or a fact, and free-text
+ * parameters are not allowed in commands.
+ */
 function whatIsUnnamed({ steps, parameters }: PlaybookText): string | null {
   for (const [at, { check, run, on, describe, variables = {}, undo }] of steps.entries()) {
     const commands = [check, run, on, undo?.run].filter((text) => text !== undefined);

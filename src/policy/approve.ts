@@ -6,20 +6,20 @@ import type { Autonomy, PolicyFile, PreApproval } from './policy-file.js';
 
 export interface ApprovalInput {
   readonly step: { readonly action: string | null; readonly target: Target };
-  /** Hash of the playbook that the step is of; absent: it is of none. */
+  /** Hash of the playbook that the step belongs to. Omitted if it belongs to none. */
   readonly playbook?: string;
   readonly scope: { readonly agent: string; readonly actions: readonly string[] };
   readonly autonomy: Autonomy;
   readonly policy: PolicyFile;
   readonly preApproval: PreApproval | null;
   readonly recentActs: number;
-  /** Why a person has to decide this time, whatever is pre-approved; `null`: nothing speaks for that. */
+  /** Reason that a person must decide this time regardless of pre-approval, or `null` if there is none. */
   readonly askFirst: string | null;
-  /** Why the picture cannot be relied on; only restorative steps get here with one. */
+  /** Reason that the cluster state is unreliable. Only restorative steps reach this point with a reason set. */
   readonly unreadable: string | null;
 }
 
-/** Whether a step that nothing speaks against runs by itself or needs a person. */
+/** Decides whether a step that passed all other checks runs automatically or needs approval. */
 export function approve(input: ApprovalInput): Ruling {
   const { step, playbook, autonomy, policy, preApproval, unreadable } = input;
   const name = approvedAs(step.action);

@@ -3,49 +3,55 @@ import type { RulingKind, Step } from '../domain/approval/proposal.js';
 import { approvedAs } from '../domain/approval/proposal.js';
 import type { Autonomy } from './policy-file.js';
 
-/** What a role may be given: steps that can be taken back (or take nothing away), others, and the doubtful. */
+/**
+ * Kinds of approval that a role can be granted: reversible (or non-destructive) steps, irreversible steps, and plans
+ * not proven safe.
+ */
 export const APPROVABLE = ['reversible', 'irreversible', 'unproven'] as const;
 
-/** What may be approved, and of which subjects. */
+/** Permission to approve certain steps on certain subjects. */
 export interface Grant {
-  /** Words of `APPROVABLE`, or names of actions of the catalogue. */
+  /** Values from `APPROVABLE`, or names of catalogue actions. */
   readonly approve: readonly string[];
-  /** Names of subjects; `all`: every one. */
+  /** Subject names, or `all` for every subject. */
   readonly subjects: readonly string[];
 }
 
-/** Somebody who may answer. */
+/** A person who may respond to approval requests. */
 export interface Person {
   readonly name: string;
-  /** `ed25519:...` */
+  /** Public key, in the form `ed25519:...`. */
   readonly key: string;
   readonly roles: readonly string[];
 }
 
-/** Who may say yes to what; of medic.yaml. */
+/** The approval permissions defined in medic.yaml. */
 export interface Authority {
   readonly people: readonly Person[];
   readonly roles: Readonly<Record<string, Grant>>;
-  /** What unsigned answers are enough for; `null`: reversible steps in environment `lab`, nothing elsewhere. */
+  /**
+   * The grant for unsigned responses. If `null`, they can approve reversible steps in the `lab` environment and nothing
+   * elsewhere.
+   */
   readonly anonymous: Grant | null;
-  /** Lowers the autonomy of a subject. */
+  /** Per-subject overrides that lower the autonomy level. */
   readonly autonomy: Readonly<Record<string, Autonomy>>;
 }
 
-/** Of an installation without medic.yaml. */
+/** The approval permissions of an installation without medic.yaml. */
 export const NOBODY: Authority = { people: [], roles: {}, anonymous: null, autonomy: {} };
 
-/** What has to be approved. */
+/** An approval request. */
 export interface Matter {
   readonly subject: string;
   readonly environment: string;
-  /** As it is in force for the subject. */
+  /** The autonomy level in effect for the subject. */
   readonly autonomy: Autonomy;
   readonly ruling: RulingKind;
   readonly steps: readonly Pick<Step, 'action' | 'inverse'>[];
 }
 
-/** Who has to say yes. A subject that is only observed can be approved by nobody. */
+/** Determines who must approve a request. No one can approve on an observe-only subject. */
 export function needOf(authority: Authority, matter: Matter): ApprovalNeed {
   const people = whyTwo(matter) === null ? 1 : 2;
   if (matter.autonomy === 'observe') return { people, unsigned: false, who: [] };
@@ -54,14 +60,14 @@ export function needOf(authority: Authority, matter: Matter): ApprovalNeed {
   return { people, unsigned, who: who.map(({ name }) => name) };
 }
 
-/** Why one person is not enough; `null`: one is. */
+/** Returns the reason that two approvers are required, or `null` if one is enough. */
 export function whyTwo({ steps, ruling }: Matter): string | null {
   const final = steps.findIndex(isIrreversible);
   if (final >= 0) return `step ${final + 1} cannot be taken back`;
   return ruling === 'unproven' ? 'it cannot be proven harmless' : null;
 }
 
-/** Names of those who have any say on a subject: they may amend a plan, and open what was frozen or maintained. */
+/** Lists the people with any approval rights on a subject. They may amend a plan, lift a freeze and end maintenance. */
 export const mayDirect = (authority: Authority, subject: string): readonly string[] =>
   authority.people
     .filter((person) => grantsOf(authority, person).some((grant) => isFor(grant, subject) && grant.approve.length > 0))
@@ -78,7 +84,10 @@ const IN_THE_LAB: Grant = { approve: ['reversible'], subjects: ['all'] };
 const anonymous = (authority: Authority, { environment }: Matter): Grant =>
   authority.anonymous ?? (environment === 'lab' ? IN_THE_LAB : NOTHING);
 
-/** Every step by its action or its kind; and what is doubtful only as a whole, if all of it can be taken back. */
+/**
+ * Checks whether the grants cover every step, by action name or by kind. An unproven plan also needs the `unproven`
+ * grant, and all its steps must be reversible.
+ */
 function covers(grants: readonly Grant[], { subject, steps, ruling }: Matter): boolean {
   const words = new Set(grants.filter((grant) => isFor(grant, subject)).flatMap(({ approve }) => approve));
   const isCovered = (step: Matter['steps'][number]) =>

@@ -18,8 +18,8 @@ export interface BasisInput {
 }
 
 /**
- * The facts a ruling rests on, always in the same order and without times, ages or leaders: as long as nothing that
- * matters changes, so does none of them, however busy the cluster is.
+ * Returns the facts that a policy decision is based on. They are always in the same order and exclude times, ages and
+ * leaders, so they stay stable on a busy cluster until something relevant changes.
  */
 export function basisOf({ step, influence, quorum, precondition, targetFacts, ...clock }: BasisInput): Basis {
   const member = quorum.members.find(({ id }) => id === step.target);
@@ -38,7 +38,7 @@ export function basisOf({ step, influence, quorum, precondition, targetFacts, ..
   ];
 }
 
-/** The tightest group in words, for screens. */
+/** Describes the group with the smallest quorum margin, for display. */
 export function marginWords(quorum: QuorumPicture, victims: readonly Target[]): string {
   const margin = tightest(quorum, victims);
   if (!margin) return 'no group';
@@ -50,6 +50,6 @@ const equal = (fact: string, value: string): BasisFact => ({ fact, value, compar
 
 const spare = ({ spare: value }: Margin): BasisFact => ({ fact: 'tightest quorum margin', value, compare: 'margin' });
 
-/** How a step is taken back, as the basis has it. */
+/** Serializes a step's rollback for the approval facts. */
 export const inverseBytes = (inverse: Inverse): string =>
   canonical(inverse.kind === 'restore' ? { kind: inverse.kind, call: inverse.call } : { kind: inverse.kind });

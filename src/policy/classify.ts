@@ -27,31 +27,34 @@ import { onlyPrints } from './shell/variables.js';
 import type { FlatArgv } from './shell/walk.js';
 import { isLiteral, literal } from './shell/words.js';
 
-/** Everything a call is classified by. */
+/** All the rules used to classify a call. */
 export interface Rules extends Inventory {
-  /** The subject's rows; they come before the generic ones. */
+  /** The subject's classifiers, which take precedence over the generic ones. */
   readonly commandRows: readonly CommandRow[];
   readonly httpRows: readonly HttpRow[];
   readonly self: SelfScope;
 }
 
-/** One part of a call: an argv that would run, or the HTTP call. */
+/** One part of a call: an argv that would run, or the HTTP request. */
 export interface Part {
-  /** As a person reads it: `in tikv-0: kill -9 1`. */
+  /** Human-readable form, such as `in tikv-0: kill -9 1`. */
   readonly text: string;
   readonly class: CommandClass;
-  /** Why it is refused, for `self` and `forbidden`. */
+  /** Refusal code for the classes `self` and `forbidden`. */
   readonly code: ErrorCode | null;
 }
 
 export interface Classification {
   readonly parts: readonly Part[];
-  /** All mutations taken together, or the refusal: the whole is as bad as its worst part. */
+  /** The class of the whole call: the first refusal if there is one, and otherwise all mutations combined. */
   readonly worst: CommandClass;
   readonly code: ErrorCode | null;
 }
 
-/** Parses and classifies what a call would do. Pure and total: what is not known is not a read. */
+/**
+ * Parses a call and classifies what it would do. The function is pure and handles any input. Anything unknown is
+ * treated as not read-only.
+ */
 export function classify(call: Call, rules: Rules): Classification {
   const parts = call.kind === 'shell' ? shellParts(call, rules) : [httpPart(call, rules)];
   const refused = parts.find((part) => part.code !== null);
@@ -73,14 +76,17 @@ function shellParts({ command, host }: ShellCall, rules: Rules): Part[] {
     : [...parts, ...waitPart(command, parts), ...mentionPart(command, rules)];
 }
 
-/** What waits for a moment can take long when there is much of it. */
+/** Requires approval if the short waits in a command line add up to more than the time limit. */
 function waitPart(command: string, parts: readonly Part[]): Part[] {
   const seconds = parts.reduce((sum, part) => sum + (part.class.kind === 'read' ? (part.class.seconds ?? 0) : 0), 0);
   if (seconds <= LONGEST_SECONDS) return [];
   return [{ text: command, class: query(`it takes longer than ${LONGEST_SECONDS} s`), code: null }];
 }
 
-/** Loops, tests and assignments name paths that stand in no argv. */
+/**
+ * Checks the raw command line for Medic's own paths, because loops, tests and assignments can name paths that appear in
+ * no argv.
+ */
 function mentionPart(command: string, { self }: Rules): Part[] {
   const reason = touchesSelf({ words: [literal(':'), literal(command)], reads: [], writes: [] }, self, 'named');
   return reason ? [{ text: command, class: { kind: 'self', reason }, code: 'MEDIC_POLICY_SELF' }] : [];
@@ -92,10 +98,10 @@ const refusedPart = (text: string, { code, reason }: Refusal): Part => ({
   code,
 });
 
-/** What one argv of a command line is classified by. */
+/** The context for classifying one argv of a command line. */
 interface Means {
   readonly rules: Rules;
-  /** Of the command line. */
+  /** The host on which the command line runs. */
   readonly host: string;
 }
 
@@ -115,21 +121,24 @@ function classifyArgv(argv: FlatArgv, rules: Rules, host: string | null): Comman
   if (own.kind === 'read' && own.seconds) return waits(own.seconds * argv.times);
   const isMore = writesFile(argv) || readsClosed(argv) || isSteered(argv);
   const whole = isMore ? together([own, UNKNOWN_MUTATION]) : own;
-  // A row sees a variable as text. What it stands for may be anything, whatever the row made of that.
+  // A classifier sees a variable as plain text. Its value could be anything, whatever the classifier concluded.
   return whole.kind === 'mutate' && !whole.query && !argv.words.every(isLiteral) ? ANY_MUTATION : whole;
 }
 
-/** Several parts may each wait for a moment. */
+/** Classifies a read that waits. The wait time is kept so that it can be summed over all parts. */
 const waits = (seconds: number): CommandClass =>
   seconds === Number.POSITIVE_INFINITY ? query('how often it waits is decided at run time') : { kind: 'read', seconds };
 
-/** What only starts others may connect to a host for that. */
+/**
+ * Classifies a wrapper that only starts other commands. It needs approval if it connects to a host outside the
+ * inventory.
+ */
 const carries = ({ host }: FlatArgv, inventory: Inventory): CommandClass =>
   host === undefined || isKnownHost(host, inventory) ? READ : query(`${host} is no host of the inventory`);
 
 /**
- * Folders whose programs are what their names say (images have some at the root); a `cat` from anywhere else may be anything, unless a row
- * names it with its folder.
+ * Folders whose programs are trusted to be what their names say. Container images keep some at the root. A `cat` from
+ * any other folder could be anything, unless a classifier names its full path.
  */
 const PROGRAM_FOLDERS = /^((\/usr(\/local)?)?\/s?bin)?\/[^/]+$/;
 
@@ -153,15 +162,21 @@ function byRow(argv: FlatArgv, rules: Rules, host: string | null): CommandClass 
 const writesFile = ({ writes }: FlatArgv): boolean =>
   writes.some((path) => !/^\/dev\/(null|stdout|stderr)$/.test(path));
 
-/** `< file`: a path decided at run time shows as `$`; `<(..)` is a pipe of commands that stand in the list themselves. */
+/**
+ * Checks whether an input redirection (`< file`) may read a restricted file. A path decided at run time contains `$`.
+ * `<(..)` is exempt because its commands are classified separately.
+ */
 const readsClosed = ({ reads }: FlatArgv): boolean =>
   reads.some((path) => !/^<\(/.test(path) && (/[$`*?[~]/.test(path) || !isReadable(literal(path))));
 
-/** A variable in its environment may make a program do something else. Lower-case names are the shell's own. */
+/**
+ * Checks whether an environment variable could change what a program does. Standalone assignments to lower-case names
+ * are treated as shell-local.
+ */
 const isSteered = ({ env, words }: FlatArgv): boolean =>
   env.some((name) => !onlyPrints(name) && (words.length > 0 || !/^[a-z_][a-z0-9_]*$/.test(name)));
 
-/** Reads everything below the folders it is given. */
+/** Checks whether the command reads its folders recursively. */
 function descends({ words }: FlatArgv): boolean {
   return /^([ef]?grep|diff)$/.test(programOf(words)) && words.some(({ text }) => /^-[a-zA-Z]*[rR]/.test(text));
 }
@@ -181,7 +196,10 @@ function codeOf(verdict: CommandClass): ErrorCode | null {
   return verdict.kind === 'forbidden' ? 'MEDIC_POLICY_FORBIDDEN' : null;
 }
 
-/** Reads and mutations as one: it touches all they touch, and is as reversible and restorative as the least of them. */
+/**
+ * Combines reads and mutations into one class. The result touches everything that they touch, and is reversible or
+ * restorative only if every mutation is.
+ */
 function together(classes: readonly CommandClass[]): CommandClass {
   const mutations = classes.flatMap((one) => (one.kind === 'mutate' ? [one] : []));
   if (mutations.length === 0) return READ;
@@ -201,7 +219,7 @@ function together(classes: readonly CommandClass[]): CommandClass {
   };
 }
 
-/** Of several parts the one that asks for more. */
+/** Returns the strictest capacity requirement among the parts. */
 function capacityOf(parts: readonly (Capacity | undefined)[]): { readonly capacity?: Capacity } {
   const capacity = parts.includes('always') ? 'always' : parts.find((part) => part !== undefined);
   return capacity ? { capacity } : {};

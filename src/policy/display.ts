@@ -1,7 +1,10 @@
 import type { CommandClass, Word } from './row.js';
 import type { FlatArgv } from './shell/walk.js';
 
-/** One flattened argv for an approver: where it runs, its words, its files, and what only the run decides. */
+/**
+ * Formats one flattened argv for an approver, showing where it runs, its words, its redirections and any run-time
+ * expansions.
+ */
 export function describeArgv({ where, words, reads, writes, env }: FlatArgv): string {
   const place = where.map((name) => `in ${name}: `).join('');
   const command = words.length > 0 ? words.map(describeWord) : env.map((name) => `${name}=…`);
@@ -9,7 +12,7 @@ export function describeArgv({ where, words, reads, writes, env }: FlatArgv): st
   return place + [...command, ...files].join(' ');
 }
 
-/** The same, with what the words alone do not tell: that they may mean every member. */
+/** Formats a part, adding a warning if it could act on any member. */
 export const describePart = ({
   text,
   class: verdict,
@@ -26,7 +29,7 @@ function describeWord({ text, dynamic, multi }: Word): string {
   return /^[A-Za-z0-9_@%+=:,./-]+$/.test(text) ? text : `'${text.replace(/'/g, String.raw`'\''`)}'`;
 }
 
-/** Why a part has its class, for a person. */
+/** Explains a part's classification to the user. */
 export function whyOf(verdict: CommandClass): string {
   if (verdict.kind === 'read') return 'it only reads';
   if (verdict.kind !== 'mutate') return verdict.reason;

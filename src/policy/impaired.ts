@@ -2,21 +2,21 @@ import type { Target } from '../domain/ids.js';
 import type { QuorumPicture } from './quorum-picture.js';
 import type { Influence } from './row.js';
 
-/** A member that is not in order. */
+/** A member that is not healthy. */
 export interface Impaired {
   readonly id: Target;
   readonly words: string;
-  /** `false`: only its liveness is not known. */
+  /** `false` if the only problem is that its liveness is unknown. */
   readonly certain: boolean;
 }
 
-/** The members that an influence touches or takes away. */
+/** Returns the members that an influence touches or takes out of service. */
 export function actedOn({ members }: QuorumPicture, { touches, takesAway }: Influence): Target[] {
   const named = new Set([...touches, ...takesAway]);
   return members.filter(({ id }) => named.has(id)).map(({ id }) => id);
 }
 
-/** Members that are not in order, apart from `acted`; sorted by name. */
+/** Returns the unhealthy members other than `acted`, sorted by name. */
 export function impairedElsewhere({ members }: QuorumPicture, acted: readonly Target[]): Impaired[] {
   return members
     .filter(({ id, votes }) => !acted.includes(id) && votes !== false)
@@ -29,12 +29,13 @@ export function impairedElsewhere({ members }: QuorumPicture, acted: readonly Ta
     .sort((a, b) => (a.id < b.id ? -1 : 1));
 }
 
-/** The whole, as `Target` names it. */
+/** The `Target` name for the whole cluster. */
 const WHOLE = 'cluster';
 
 /**
- * Does `target` lie within `outer`? A thing lies within itself, everything within the whole, and a member within a
- * group if it votes in no other (a PD member lies within `pd`; a store does not lie within one of its regions).
+ * Checks whether `target` is contained in `outer`. Everything is contained in itself and in the cluster. A member is
+ * contained in a group if it votes in no other, so a PD member is in `pd`, but a store is not in any one of its
+ * regions.
  */
 export function liesWithin(target: Target, outer: Target, { groups }: QuorumPicture): boolean {
   if (target === outer || outer === WHOLE) return true;

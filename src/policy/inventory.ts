@@ -1,8 +1,8 @@
-/** What the subject consists of, as far as a command line can name it. */
+/** The parts of the subject that a command line can refer to. */
 export interface Inventory {
-  /** `host:port` to API name: how HTTP that a program sends is recognised. */
+  /** Maps `host:port` to an API name. Used to recognize HTTP requests that a program sends. */
   readonly endpoints: Readonly<Record<string, string>>;
-  /** Names and addresses of hosts, beside those of the endpoints. */
+  /** Host names and addresses, in addition to those in the endpoints. */
   readonly hosts?: readonly string[];
 }
 
@@ -10,19 +10,19 @@ const LOOPBACK = /^(localhost|127\.\d+\.\d+\.\d+|::1)$/;
 
 export const isLoopback = (host: string): boolean => LOOPBACK.test(host);
 
-/** Whether something may be sent to this host: the one that the command runs on, or one of the subject. */
+/** Checks whether traffic may be sent to a host, which must be either loopback or one of the subject's hosts. */
 export function isKnownHost(named: string, { endpoints, hosts = [] }: Inventory): boolean {
   const host = named.replace(/^\[(.*)\]$/, '$1').toLowerCase();
   if (isLoopback(host)) return true;
   return [...hosts, ...Object.keys(endpoints).map(hostOf)].some((known) => known.toLowerCase() === host);
 }
 
-/** `kv-1` of `kv-1:20180`, `fd00::1` of `[fd00::1]:20180`. */
+/** Extracts the host from an endpoint: `kv-1` from `kv-1:20180`, or `fd00::1` from `[fd00::1]:20180`. */
 const hostOf = (endpoint: string): string => endpoint.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
 
 /**
- * The API that answers on an address. On the machine that the command runs on a member may listen under its loopback name, so
- * there its port tells, if it stands for one API only.
+ * Returns the API served at an address. A member on the command's own machine may listen on loopback, so a loopback
+ * address is matched by port if only one API uses that port.
  */
 export function apiAt(endpoint: string, { endpoints }: Inventory): string | undefined {
   if (Object.hasOwn(endpoints, endpoint)) return endpoints[endpoint];

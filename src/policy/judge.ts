@@ -26,7 +26,7 @@ import type { QuorumPicture } from './quorum-picture.js';
 import { reachOf } from './reach.js';
 import { type CommandClass, type Influence, UNKNOWN_MUTATION } from './row.js';
 
-/** What the agent of the ticket may propose to run without asking. */
+/** The actions that the ticket's agent may propose to run without approval. */
 export interface AgentScope {
   readonly agent: string;
   readonly actions: readonly string[];
@@ -34,7 +34,7 @@ export interface AgentScope {
 
 export interface StepToJudge {
   readonly step: Step;
-  /** Hash of the playbook that the step is of; absent: it is of none. */
+  /** Hash of the playbook that the step belongs to. Omitted if it belongs to none. */
   readonly playbook?: string;
   readonly phase: Phase;
   readonly cause: Cause;
@@ -43,30 +43,33 @@ export interface StepToJudge {
   readonly policy: PolicyFile;
   readonly rules: Rules;
   readonly quorum: QuorumPicture;
-  /** Of the step's action, on the same facts; `null` when the step is no action of the catalogue. */
+  /** The action's precondition, evaluated on the same facts. `null` if the step is not a catalogue action. */
   readonly precondition: { readonly verdict: Verdict; readonly reason: string } | null;
-  /** Runs of this action on this target within the window of its pre-approval, over all tickets. */
+  /** Number of runs of this action on this target within its pre-approval window, across all tickets. */
   readonly recentActs: number;
-  /** Why the action needs a person this time, although policy may pre-approve it. */
+  /** Reason that the action needs approval this time, even if the policy pre-approves it. */
   readonly askFirst: string | null;
   readonly now: Instant;
   readonly maxPictureAgeMs: number;
-  /** Who the target is: name, id, address, start time. */
+  /** The target's identity: name, ID, address and start time. */
   readonly targetFacts: readonly BasisFact[];
 }
 
 export interface StepJudgement {
   readonly ruling: Ruling;
   readonly basis: Basis;
-  /** Every command that would run, flattened, for the approver. */
+  /** Every command that would run, flattened for the approver. */
   readonly commands: readonly string[];
-  /** The tightest group in words. */
+  /** Description of the group with the smallest quorum margin. */
   readonly margin: string;
-  /** The rate of the pre-approval that would apply, for the gate; `null` when there is none. */
+  /** Rate limit of the applicable pre-approval, for the gate to enforce. `null` if there is none. */
   readonly rate: Rate | null;
 }
 
-/** Rules on one step. Pure: the same input gives the same answer, when judging and again right before acting. */
+/**
+ * Makes the policy decision for one step. It is pure, so the same input gives the same result when proposing and again
+ * just before acting.
+ */
 export function judgeStep(input: StepToJudge): StepJudgement {
   if (input.step.patch) return judgePatch(input);
   const found = inOwnNames(classify(input.step.call, input.rules), input.quorum);
@@ -80,7 +83,10 @@ export function judgeStep(input: StepToJudge): StepJudgement {
   };
 }
 
-/** Nothing of it runs here. What a person is asked for is to change the code, and to say so once it is deployed. */
+/**
+ * Makes the policy decision for a code patch, which Medic never runs. A person is asked to apply it, and to approve
+ * once it is deployed.
+ */
 function judgePatch(input: StepToJudge): StepJudgement {
   const nothing: Influence = { touches: [], takesAway: [] };
   const asks: Ruling = {
@@ -94,10 +100,10 @@ function judgePatch(input: StepToJudge): StepJudgement {
   };
 }
 
-/** The whole is as bad as its worst step. */
+/** Makes the policy decision for a plan, which is that of its worst step. */
 export function judgeSteps(inputs: readonly StepToJudge[]): {
   readonly ruling: Ruling;
-  /** Facts of all steps; those of step N begin with `step N: `. */
+  /** Approval facts of all steps. Those of step N are prefixed with `step N: `. */
   readonly basis: Basis;
   readonly steps: readonly StepJudgement[];
 } {
@@ -109,7 +115,7 @@ export function judgeSteps(inputs: readonly StepToJudge[]): {
   };
 }
 
-/** A look runs only if all it would run reads. */
+/** Makes the policy decision for a query, which may run only if every part is read-only. */
 export function judgeLook(call: Call, rules: Rules): Ruling {
   const found = classify(call, rules);
   return refused(found) ?? reads(found) ?? say('forbidden', 'MEDIC_POLICY_PHASE', whyNoRead(found));
@@ -117,7 +123,9 @@ export function judgeLook(call: Call, rules: Rules): Ruling {
 
 const ACTING: readonly Phase[] = ['proposing', 'awaiting-approval', 'remediating', 'undoing'];
 
-/** The first check that answers decides; each later one may rely on those before it. */
+/**
+ * Runs the checks in order, and the first one that returns a decision wins. Each check may rely on the earlier ones.
+ */
 function rule(found: Classification, influence: Influence, input: StepToJudge): Ruling {
   return (
     refused(found) ??
@@ -131,7 +139,9 @@ function rule(found: Classification, influence: Influence, input: StepToJudge): 
   );
 }
 
-/** A subject that is only observed gets its proposals shown; once a step would run, it is forbidden, whoever approved it. */
+/**
+ * Applies observe-only mode. Proposals are still shown, but running a step is forbidden regardless of who approved it.
+ */
 function whenObserved(ruling: Ruling, { autonomy, phase }: StepToJudge): Ruling {
   if (autonomy !== 'observe' || ruling.kind === 'read' || ruling.kind === 'forbidden') return ruling;
   const kind = phase === 'remediating' || phase === 'undoing' ? 'forbidden' : ruling.kind;
@@ -146,7 +156,7 @@ function refused({ worst: verdict, code }: Classification): Ruling | null {
 const reads = ({ worst: verdict }: Classification): Ruling | null =>
   verdict.kind === 'read' ? { kind: 'read', reason: 'it only reads' } : null;
 
-/** A person can still allow a query, if it is proposed as a step. */
+/** Explains why a call is not read-only. A query that needs approval can still be proposed as a step. */
 const whyNoRead = (found: Classification): string =>
   found.worst.kind === 'mutate' && found.worst.query
     ? `it is a query that needs approval (${found.worst.query}): propose it as a step`
@@ -159,13 +169,16 @@ function outOfPhase({ phase }: StepToJudge): Ruling | null {
   return ACTING.includes(phase) ? null : say('forbidden', 'MEDIC_POLICY_PHASE', `while ${phase} only reads run`);
 }
 
-/** It acts on nothing, so nothing about the cluster speaks for or against it. */
+/** Requires approval for a restricted query. A query changes nothing, so the cluster state is irrelevant to it. */
 const asked = (verdict: CommandClass): Ruling | null =>
   verdict.kind === 'mutate' && verdict.query
     ? { kind: 'needs-approval', reason: `a query that needs approval: ${verdict.query}` }
     : null;
 
-/** Restorative actions rest on the witness behind their precondition, so for them it must be there. */
+/**
+ * Checks the action's precondition. A restorative step must have one, because it relies on the process status that the
+ * host reports.
+ */
 function precondition(verdict: CommandClass, { precondition: judged }: StepToJudge): Ruling | null {
   const code = 'MEDIC_POLICY_PRECONDITION';
   if (judged?.verdict === 'no') return say('forbidden', code, judged.reason);
@@ -177,7 +190,10 @@ function precondition(verdict: CommandClass, { precondition: judged }: StepToJud
 const isRestorative = (verdict: CommandClass): boolean =>
   verdict.kind === 'mutate' && verdict.restorative && verdict.influence.takesAway.length === 0;
 
-/** What the rows say is taken away, and for a part of unknown reach what is assumed: only the former can forbid. */
+/**
+ * Checks quorum against the members that the classifiers say are taken out of service, and against those assumed for a
+ * part of unknown reach. Only the former can forbid the step.
+ */
 function quorum(verdict: CommandClass, assumed: Influence, input: StepToJudge): Ruling | null {
   const declared = verdict.kind === 'mutate' ? verdict.influence : assumed;
   const answer = ask(declared, input);

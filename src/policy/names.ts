@@ -4,8 +4,8 @@ import type { QuorumPicture } from './quorum-picture.js';
 import type { CommandClass } from './row.js';
 
 /**
- * A row knows only what stands in the call, and an API may know a member by another name than the picture. Those that the
- * picture can tell are put in its own words; any other stays a stranger.
+ * Translates member aliases into the names used in the cluster state. A classifier sees only the call, and an API may
+ * use a different name for a member. Unrecognized names are left unchanged.
  */
 export function inOwnNames(found: Classification, { members }: QuorumPicture): Classification {
   const own = new Map(members.flatMap(({ id, aka = [] }) => aka.map((other): [Target, Target] => [other, id])));

@@ -2,23 +2,22 @@ import { parse } from 'unbash';
 import type { Refusal } from './shell/text.js';
 import { type Doubt, type FlatArgv, flattenScript } from './shell/walk.js';
 
-/** Every argv a command line would run, and why it may not run at all. */
+/** Every argv that a command line would run, and any reasons to refuse it. */
 export interface ParsedCommand {
   readonly commands: readonly FlatArgv[];
-  /** Empty when the list is certain to be whole. Any refusal makes the command `forbidden`. */
+  /** Empty if the command list is known to be complete. Any refusal makes the command `forbidden`. */
   readonly refusals: readonly Refusal[];
-  /** What keeps a command line that only reads from being a read. */
+  /** Reasons that an otherwise read-only command line needs approval. */
   readonly doubts: readonly Doubt[];
 }
 
 /**
- * Flattens a command line to every argv that would run: pipes, lists, loops, substitutions, and scripts within
- * `sh -c`, `docker exec`, `ssh`, `env`, `xargs`, `trap` and the like. It is read as bash reads it, so it must be run
- * by `bash --noprofile --norc -c`, byte for byte.
+ * Flattens a command line into every argv that would run. This covers pipes, lists, loops, substitutions, and scripts
+ * inside `sh -c`, `docker exec`, `ssh`, `env`, `xargs`, `trap` and similar. The line is parsed as bash parses it, so it
+ * must be run unchanged by `bash --noprofile --norc -c`.
  *
- * Fails closed: the parser is tolerant, so any error at any level of nesting is a refusal, and so is every construct
- * with which a command could run or redefine something that is not in the list. A refused command may still list what
- * was found, for display.
+ * Fails closed. The parser is tolerant, so any error at any nesting level is a refusal. So is any construct that could
+ * run or redefine something outside the list. A refused command may still list what was found, for display.
  */
 export function parseCommand(command: string): ParsedCommand {
   const out = { commands: [] as FlatArgv[], refusals: [] as Refusal[], doubts: [] as Doubt[] };

@@ -1,16 +1,17 @@
-/** How much may run without a person: proposals only, what a person approved, or also what policy approved before. */
+/** Autonomy levels: only propose, run what a person approved, or also run what the policy pre-approves. */
 export const AUTONOMY = ['observe', 'ask', 'playbooks'] as const;
 export type Autonomy = (typeof AUTONOMY)[number];
 
 /**
- * The autonomy in force. An installation may lower what the version-controlled policy grants, never raise it.
+ * Returns the effective autonomy level. An installation may lower the level that the version-controlled policy grants,
+ * but never raise it.
  *
- * @param wished - of medic.yaml, for one subject; absent: it says nothing
+ * @param wished - The subject's level in medic.yaml, if one is set.
  */
 export const lowest = (granted: Autonomy, wished: Autonomy | undefined): Autonomy =>
   wished !== undefined && AUTONOMY.indexOf(wished) < AUTONOMY.indexOf(granted) ? wished : granted;
 
-/** The version-controlled policy of one environment, as the kernel uses it; the loader turns YAML into it. */
+/** The version-controlled policy for one environment, as the policy engine uses it. The loader builds it from YAML. */
 export interface PolicyFile {
   readonly version: 1;
   readonly environment: string;
@@ -18,16 +19,19 @@ export interface PolicyFile {
   readonly preApproved: readonly PreApproval[];
 }
 
-/** An action that an agent may run without asking, within a rate. */
+/** An action that an agent may run without approval, subject to a rate limit. */
 export interface PreApproval {
-  /** Of the catalogue, or a playbook. */
+  /** Name of a catalogue action or a playbook. */
   readonly action: string;
-  /** Of a playbook, which is approved as it is: the hash of all that it runs, or its first digits. */
+  /** For a playbook, the hash (or hash prefix) of everything that it runs. Only that exact version is approved. */
   readonly sha256?: string;
   readonly agent: string;
-  /** Counted across tickets by the desk. */
+  /** Rate limit, counted across tickets by the dispatcher. */
   readonly max: Rate;
-  /** Also while the picture cannot be read; only for restorative actions, which then rest on their witness alone. */
+  /**
+   * Also applies while the cluster state is unreadable. Only for restorative actions, which then rely solely on the
+   * process status that the host reports.
+   */
   readonly evenIfUnreadable?: boolean;
 }
 

@@ -1,49 +1,61 @@
 import type { Instant, Target } from '../domain/ids.js';
 import type { Verdict } from '../domain/monitor/reading.js';
 
-/** Whatever needs a majority of its voters: a region, the PD group, a set of copies. The kernel does not know which. */
+/**
+ * Anything that needs a majority of its voters, such as a region, the PD group or a replica set. The policy engine does
+ * not distinguish between them.
+ */
 export interface Group {
   readonly id: string;
   readonly voters: readonly Target[];
-  /** How many live voters it needs. */
+  /** Number of live voters that the group needs. */
   readonly need: number;
-  /** Voters that hold no usable copy here although their process lives: pending peers. Learners are no voters at all. */
+  /**
+   * Voters whose process is alive but that have no usable replica in this group, such as pending peers. Learners are
+   * not voters.
+   */
   readonly behind: readonly Target[];
 }
 
-/** A process that can be taken away or brought back. */
+/** A process that can be taken out of service or restored. */
 export interface Member {
   readonly id: Target;
-  /** Other names by which a call may mean it, such as an id in a path. Absent: none. */
+  /** Aliases by which a call may refer to the member, such as an ID in a path. */
   readonly aka?: readonly Target[];
-  /** From a fresh heartbeat *and* our own witness; `unknown` when either is missing or they disagree. */
+  /**
+   * Based on both a fresh heartbeat and the process status that Medic reads from the host. `unknown` if either is
+   * missing or they disagree.
+   */
   readonly alive: Verdict;
-  /** Not Up, silent for more than one heartbeat, paused, or being removed; the words say which. `null` = in order. */
+  /**
+   * Describes why the member is unhealthy: not Up, silent for more than one heartbeat, paused, or being removed. `null`
+   * if it is healthy.
+   */
   readonly impaired: string | null;
-  /** Votes in no group, so that its loss costs nobody a majority. Absent: it may. */
+  /** `false` if the member votes in no group, so that losing it cannot break a quorum. If omitted, it may vote. */
   readonly votes?: false;
 }
 
-/** Groups that are too many to be listed, none of them with a voter that is gone or behind. */
+/** A summary of groups that are too numerous to list. None of them has a voter that is down or lagging. */
 export interface AlikeGroups {
-  /** `each of 200000 regions` */
+  /** Display name, such as `each of 200000 regions`. */
   readonly id: string;
-  /** Members that may vote in them. */
+  /** Members that may vote in these groups. */
   readonly of: readonly Target[];
-  /** Of the smallest. */
+  /** Number of voters in the smallest group. */
   readonly voters: number;
   readonly need: number;
 }
 
-/** The facts the quorum kernel rules on. */
+/** The facts on which the quorum check is based. */
 export interface QuorumPicture {
   readonly observedAt: Instant;
   readonly groups: readonly Group[];
   readonly members: readonly Member[];
-  /** Absent: every group is listed. */
+  /** Omitted if every group is listed. */
   readonly alike?: AlikeGroups;
-  /** Members that vote in groups of which nothing is known, and why. It speaks only against taking one of them away. */
+  /** Members whose groups are unknown, and the reason. This only affects steps that take one of them out of service. */
   readonly unlisted?: { readonly of: readonly Target[]; readonly why: string };
-  /** Why the picture cannot be trusted to be whole (`PD unreadable: ...`); `null` when it can. */
+  /** Reason that the cluster state may be incomplete (`PD unreadable: ...`), or `null` if it is complete. */
   readonly gap: string | null;
 }

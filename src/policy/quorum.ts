@@ -8,20 +8,21 @@ export interface QuorumQuestion {
   readonly picture: QuorumPicture;
   readonly influence: Influence;
   readonly now: Instant;
-  /** Older facts prove nothing. */
+  /** Maximum age of cluster state that can be relied on. */
   readonly maxPictureAgeMs: number;
 }
 
-/** `unproven`: nothing speaks against it, but the facts do not prove it either. */
+/**
+ * Result of the quorum check. `unproven` means that the facts show neither that the step is unsafe nor that it is safe.
+ */
 export type QuorumAnswer = { readonly kind: 'holds' | 'broken' | 'unproven'; readonly reason: string };
 
 /**
- * Would every group keep its majority, and is nothing else impaired? Knows groups and members, not what they are.
+ * Checks that every group would keep its majority and that no other member is impaired. It works on abstract groups and
+ * members. A voter counts as live only if its member is certainly alive and has a current replica. Members with
+ * `unknown` liveness, pending peers and unlisted members do not count.
  *
- * A live voter is one whose member is alive for certain and which holds a current copy: `unknown` liveness, a pending
- * peer, a member that the picture does not list are none.
- *
- * @returns with `broken` the counter-example for the refusal
+ * @returns The result. For `broken`, the reason is a counter-example for the refusal message.
  */
 export function askQuorum(question: QuorumQuestion): QuorumAnswer {
   const { picture, influence } = question;
@@ -45,7 +46,7 @@ export function askQuorum(question: QuorumQuestion): QuorumAnswer {
   return objection ?? { kind: 'holds', reason: 'every group keeps its majority' };
 }
 
-/** Why the picture proves nothing: a gap in it, or its age. `null` when it can be relied on. */
+/** Returns the reason that the cluster state is unreliable (incomplete or too old), or `null` if it is reliable. */
 export function whyUnreadable({ picture, now, maxPictureAgeMs }: Omit<QuorumQuestion, 'influence'>): string | null {
   if (picture.gap) return picture.gap;
   const ageMs = between(picture.observedAt, now);
@@ -54,15 +55,18 @@ export function whyUnreadable({ picture, now, maxPictureAgeMs }: Omit<QuorumQues
   return ageMs < -maxPictureAgeMs ? `the cluster state is ${-ageMs} ms ahead of the clock` : null;
 }
 
-/** Why it is not known which groups the victims vote in; `null` when all of them are listed. What takes nothing away needs none. */
+/**
+ * Returns the reason that the victims' groups are unknown, or `null` if they are all listed. A step without victims
+ * needs no group list.
+ */
 export const whyUnlisted = ({ unlisted }: QuorumPicture, victims: readonly Target[]): string | null =>
   unlisted && victims.some((victim) => unlisted.of.includes(victim)) ? unlisted.why : null;
 
-/** The group with the fewest live voters to spare; `null` when there is no group. */
+/** The quorum margin of a group: how many live voters it has to spare. */
 export interface Margin {
   readonly group: string;
   readonly live: number;
-  /** Voters of which nobody can say whether they live. */
+  /** Number of voters whose liveness is unknown. */
   readonly unknown: number;
   readonly voters: number;
   readonly need: number;
@@ -70,7 +74,10 @@ export interface Margin {
   readonly spare: number;
 }
 
-/** How close to losing its majority the tightest group is once `victims` are gone. */
+/**
+ * Returns the margin of the group that is closest to losing its majority once `victims` are removed, or `null` if there
+ * are no groups.
+ */
 export function tightest(picture: QuorumPicture, victims: readonly Target[]): Margin | null {
   const isLive = liveness(picture, victims);
   const margins = picture.groups.map((group) => {
@@ -85,7 +92,10 @@ export function tightest(picture: QuorumPicture, victims: readonly Target[]): Ma
   );
 }
 
-/** Each victim, and each member of which nobody knows whether it lives, may vote in the same one of them. */
+/**
+ * Computes the worst-case margin of the summarized groups. All victims and all members of uncertain liveness may vote
+ * in the same group.
+ */
 function marginOfAlike({ alike, members }: QuorumPicture, victims: readonly Target[]): Margin[] {
   if (!alike) return [];
   const { id: group, of, voters, need } = alike;
@@ -114,14 +124,14 @@ const canLoseOne = ({ groups, alike }: QuorumPicture, victims: readonly Target[]
 
 type IsLive = (group: Group, voter: Target) => Verdict;
 
-/** Whether a voter would count, with the victims gone. */
+/** Returns a function that checks whether a voter would count once the victims are removed. */
 function liveness({ members }: QuorumPicture, victims: readonly Target[]): IsLive {
   const alive = new Map(members.map((member) => [member.id, member.alive]));
   const gone = new Set(victims);
   return ({ behind }, voter) => (gone.has(voter) || behind.includes(voter) ? 'no' : (alive.get(voter) ?? 'unknown'));
 }
 
-/** A group that would certainly lose its majority, before one that might. */
+/** Finds a group that would certainly lose its majority or, failing that, one that might. */
 function worstGroup(picture: QuorumPicture, victims: readonly Target[]): QuorumAnswer | null {
   if (victims.length === 0) return null;
   const isLive = liveness(picture, victims);
@@ -157,10 +167,10 @@ function whyNotLive({ members }: QuorumPicture, { behind }: Group, voter: Target
   return member.alive === 'no' ? `${voter} is not alive` : `it is not known whether ${voter} is alive`;
 }
 
-/** The subject's words may name the member themselves. */
+/** Prefixes a description with the member's name, unless the subject's wording already includes it. */
 const inWords = (member: Target, words: string): string => (words.includes(member) ? words : `${member} is ${words}`);
 
-/** One at a time: nothing else is touched while a member is impaired. */
+/** Enforces one member at a time. No other member may be touched while one is impaired. */
 function secondMember(picture: QuorumPicture, influence: Influence): QuorumAnswer | null {
   const acted = actedOn(picture, influence);
   if (influence.takesAway.length > 1) {

@@ -4,8 +4,8 @@ import type { Member, QuorumPicture } from './quorum-picture.js';
 import type { Influence } from './row.js';
 
 /**
- * All that a step may act on. Where no row says that for certain the worst is assumed: that its target stops serving, and every
- * member that it names; and where only the run decides what it names, every member there is.
+ * Returns everything that a step may act on. If no classifier knows this for certain, it assumes the worst: the target
+ * and every member named in the command stop serving. If the names are decided at run time, it assumes all members.
  */
 export function reachOf({ worst: verdict, parts }: Classification, target: Target, quorum: QuorumPicture): Influence {
   if (verdict.kind !== 'mutate') return { touches: [], takesAway: [] };
@@ -23,7 +23,10 @@ export function reachOf({ worst: verdict, parts }: Classification, target: Targe
 
 const distinct = (targets: readonly Target[]): Target[] => [...new Set(targets)];
 
-/** `tikv-1` stands in `docker restart tikv-1`, and not in `docker restart tikv-10`. */
+/**
+ * Checks whether a member is named as a whole word. `tikv-1` is named in `docker restart tikv-1`, but not in `docker
+ * restart tikv-10`.
+ */
 const isNamedIn = (texts: readonly string[], { id, aka = [] }: Member): boolean =>
   [id, ...aka].some((name) => texts.some((text) => holds(text, name)));
 

@@ -2,26 +2,29 @@ import type { HttpCall } from '../domain/diagnosis/query.js';
 import type { Target } from '../domain/ids.js';
 import type { Inventory } from './inventory.js';
 
-/** What a command may touch, as its row declares it. */
+/** The targets that a command may affect, as declared by its classifier. */
 export interface Influence {
-  /** Everything it acts on; must lie within the target of the proposal's cause. */
+  /** Everything that the command acts on. It must all be within the target of the proposal's cause. */
   readonly touches: readonly Target[];
-  /** Members that stop serving because of it, for the quorum kernel. */
+  /** Members that the command takes out of service, for the quorum check. */
   readonly takesAway: readonly Target[];
-  /** No row says what it touches: the two lists are then not the whole story. */
+  /** No classifier knows what the command touches, so the two lists may be incomplete. */
   readonly unknown?: true;
-  /** Only the run decides what it acts on, so it may be anything that could be named there. */
+  /** The targets are decided at run time, so they could be anything that the command can name. */
   readonly anything?: true;
 }
 
 /**
- * What adds, moves or restarts capacity is a wrong answer to a trouble that only looks like a lack of it, so such a step
- * needs its upstream causes refuted first. `always`: it scales, or moves replicas or leaders. `when-healthy`: it stops or
- * restarts, which is a repair of what is broken and a guess for what is not.
+ * Marks steps that add, move or restart capacity. They are the wrong fix for a problem that only looks like a capacity
+ * shortage, so upstream causes must be refuted first.
+ *
+ * - `always`: the step scales, or moves replicas or leaders.
+ * - `when-healthy`: the step stops or restarts its target. That repairs a broken target, but is only a guess for a
+ *   healthy one.
  */
 export type Capacity = 'always' | 'when-healthy';
 
-/** A program or a call without a row: a mutation of unknown reach, never a read. */
+/** The class of a program or call that has no classifier. It is a mutation of unknown reach, never a read. */
 export const UNKNOWN_MUTATION: Mutation = {
   kind: 'mutate',
   influence: { touches: [], takesAway: [], unknown: true },
@@ -30,7 +33,7 @@ export const UNKNOWN_MUTATION: Mutation = {
   capacity: 'when-healthy',
 };
 
-/** A mutation whose target stands in a variable, a glob, a substitution, or is read from elsewhere. */
+/** A mutation whose target comes from a variable, a glob, a substitution or other input. */
 export const ANY_MUTATION: Mutation = {
   ...UNKNOWN_MUTATION,
   influence: { touches: [], takesAway: [], unknown: true, anything: true },
@@ -40,19 +43,19 @@ export interface Mutation {
   readonly kind: 'mutate';
   readonly influence: Influence;
   readonly reversible: boolean;
-  /** Takes nothing away (starts what is dead, resumes what is frozen). */
+  /** True if it takes nothing out of service, such as starting a dead process or resuming a frozen one. */
   readonly restorative: boolean;
-  /** Absent: it has nothing to do with capacity. */
+  /** Omitted if the mutation is unrelated to capacity. */
   readonly capacity?: Capacity;
   /**
-   * It only reads, and still a person has to be asked, for this reason: it may not end, show secrets, or tell somebody outside. Absent: it
-   * changes something.
+   * Reason that a read-only command still needs approval: it may not terminate, may reveal secrets, or may contact an
+   * outside host. Omitted if the command changes something.
    */
   readonly query?: string;
 }
 
 export type CommandClass =
-  /** `seconds`: how long it waits by itself. */
+  /** A read-only command. `seconds` is how long it waits. */
   | { readonly kind: 'read'; readonly seconds?: number }
   | Mutation
   | { readonly kind: 'self'; readonly reason: string }
@@ -70,50 +73,60 @@ export const query = (why: string): Mutation => ({
 });
 
 /**
- * One argv that would run, flattened out of a command line; the program is `words[0]` without its folder. No words: a
- * redirection or an assignment without a command.
+ * One argv flattened out of a command line. The program is `words[0]` without its folder. `words` is empty for a
+ * redirection or assignment without a command.
  */
 export interface Argv {
   readonly words: readonly Word[];
   /** Redirections to files: `> f`, `>> f`, `< f`. */
   readonly writes: readonly string[];
   readonly reads: readonly string[];
-  /** The folder that its relative paths begin in; absent: nobody knows. */
+  /** Working directory for relative paths. Omitted if unknown. */
   readonly folder?: string;
-  /** Set when exactly one carrier (`docker exec`, `ssh`) takes it from the host of the call into a container or to another host. */
+  /**
+   * Set if exactly one wrapper (`docker exec`, `ssh`) carries the command from the call's host into a container or to
+   * another host.
+   */
   readonly carried?: { readonly from: string; readonly into: string };
 }
 
-/** A word after unquoting. `dynamic`: an expansion decides it at run time. `multi`: a glob or word splitting may make it several, or none. */
+/**
+ * A word after unquoting. `dynamic` means that an expansion determines it at run time. `multi` means that a glob or
+ * word splitting may turn it into several words or none.
+ */
 export interface Word {
   readonly text: string;
   readonly dynamic: boolean;
   readonly multi: boolean;
-  /** `<(…)`: the output of commands that stand in the list themselves. */
+  /** Set for `<(…)`, the output of commands that are listed separately. */
   readonly pipe?: true;
-  /** The same with `1` for each process that is found by its name, and for each date: `/proc/$(pidof tikv-server)/limits`. */
+  /**
+   * The word with `1` substituted for each process lookup and each date, for words such as `/proc/$(pidof
+   * tikv-server)/limits`.
+   */
   readonly sample?: string;
 }
 
 /**
- * Classifies one program. The first row that answers wins; a program without a row counts as a mutation of unknown
- * reach, never as a read.
+ * A classifier for one program. The first classifier that returns a result wins. A program without one counts as a
+ * mutation of unknown reach, never as a read.
  */
 export interface CommandRow {
   readonly program: string;
   /**
-   * @param host - where it would run; `null` when a carrier (`ssh`, `docker exec`) takes it elsewhere
-   * @param inventory - of the subject
-   * @returns `null` when this row does not know these arguments
+   * @param host - The host on which the command would run, or `null` if a wrapper (`ssh`, `docker exec`) runs it
+   *   elsewhere.
+   * @param inventory - The subject's inventory.
+   * @returns `null` if this classifier does not recognize the arguments.
    */
   classify(argv: Argv, host: string | null, inventory: Inventory): CommandClass | null;
 }
 
-/** Classifies HTTP calls by method and path, whatever program sends them. */
+/** Classifies HTTP calls by method and path, regardless of which program sends them. */
 export interface HttpRow {
   readonly api: string;
   readonly method: HttpCall['method'];
-  /** Matched against the path without its query. */
+  /** Matched against the path without its query string. */
   readonly path: RegExp;
   classify(call: HttpCall): CommandClass;
 }

@@ -1,28 +1,30 @@
 import { createPublicKey, type KeyObject, sign, verify } from 'node:crypto';
 import { type Purpose, type Said, signedText } from '../domain/approval/approval.js';
 
-/** A public key as it stands in medic.yaml: `ed25519:` and its 32 bytes in base64url. */
+/** Format of a public key in medic.yaml: `ed25519:` followed by 32 bytes in base64url. */
 export const PUBLIC_KEY = /^ed25519:[A-Za-z0-9_-]{43}$/;
 
 const PREFIX = 'ed25519:';
 const SIGNATURE = /^[A-Za-z0-9_-]{86}$/;
 
-/** What is said, and where: for a ticket the run in which it asked. */
+/** A message to sign, and its context. For a ticket, `run` is the workflow run that made the request. */
 export interface Signing<S extends Said = Said> {
-  /** Default: a decision. */
+  /** Defaults to `decision`. */
   readonly purpose?: Purpose;
   readonly run: string;
   readonly answer: S;
 }
 
-/** The answer with its signature by a private ed25519 key. */
+/** Returns the answer with a signature made by a private ed25519 key. */
 export function signed<S extends Said>(signing: Signing<S> & { readonly key: KeyObject }): S {
   const { purpose = 'decision', run, answer, key } = signing;
   const bytes = sign(null, Buffer.from(signedText(purpose, run, answer)), key);
   return { ...answer, signature: bytes.toString('base64url') };
 }
 
-/** Whether this very answer, in this very run, was signed by the owner of a key of medic.yaml. Never throws. */
+/**
+ * Checks whether this exact answer, in this exact run, was signed by the owner of a key from medic.yaml. Never throws.
+ */
 export function isSignedBy({ purpose = 'decision', run, answer, key }: Signing & { readonly key: string }): boolean {
   const signature = bytesOf(answer.signature ?? '');
   const publicKey = toPublicKey(key);
@@ -30,10 +32,10 @@ export function isSignedBy({ purpose = 'decision', run, answer, key }: Signing &
   return verify(null, Buffer.from(signedText(purpose, run, answer)), publicKey, signature);
 }
 
-/** The public half of a private key, as it is written in medic.yaml. */
+/** Returns the public key for a private key, in the format used in medic.yaml. */
 export const publicKeyOf = (key: KeyObject): string => `${PREFIX}${createPublicKey(key).export({ format: 'jwk' }).x}`;
 
-/** Exactly one spelling of each signature is taken, so that a used one is known again. */
+/** Decodes a signature. Only the canonical encoding is accepted, so that a reused signature is recognized. */
 function bytesOf(text: string): Buffer | null {
   if (!SIGNATURE.test(text)) return null;
   const bytes = Buffer.from(text, 'base64url');

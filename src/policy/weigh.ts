@@ -4,11 +4,11 @@ import type { Instant } from '../domain/ids.js';
 import { type Authority, type Matter, mayDirect, needOf, whyTwo } from './authority.js';
 import { isSignedBy } from './signature.js';
 
-/** What an answer is weighed by: the matter, and what exactly it has to name. */
+/** The context for validating an answer: the approval request, and the identifiers that the answer must match. */
 export interface Scales {
   readonly authority: Authority;
   readonly matter: Matter;
-  /** Run of the ticket in which it was asked. */
+  /** The ticket's workflow run in which approval was requested. */
   readonly run: string;
   readonly proposal: string;
   readonly basisHash: string;
@@ -17,10 +17,10 @@ export interface Scales {
 
 export type Weight = { readonly ok: true } | { readonly ok: false; readonly code: ErrorCode; readonly reason: string };
 
-/** Nobody can foresee a cluster for longer than that. */
+/** Maximum validity of an approval. A cluster's state cannot be predicted for longer than this. */
 const LONGEST_MS = 24 * 3_600_000;
 
-/** Whether an answer counts. To say no is everybody's right, as long as nobody is named falsely. */
+/** Validates an answer. Anyone may reject a proposal, provided that they do not impersonate someone else. */
 export function weigh(scales: Scales, answer: Answer): Weight {
   return (
     stale(scales, answer) ??
@@ -29,13 +29,15 @@ export function weigh(scales: Scales, answer: Answer): Weight {
   );
 }
 
-/** What a request is weighed by, that lets more happen without being an approval. */
+/** The context for validating a request that permits more activity but is not an approval. */
 export interface RequestScales extends Pick<Scales, 'authority' | 'run' | 'now'> {
   readonly purpose: Exclude<Purpose, 'decision'>;
   readonly subject: string;
 }
 
-/** Whether a request counts. Where medic.yaml names people it has to be signed by one who has a role for the subject. */
+/**
+ * Validates a request. If medic.yaml lists people, the request must be signed by one who has a role for the subject.
+ */
 export function weighRequest(scales: RequestScales, request: Said): Weight {
   const { authority, purpose, subject } = scales;
   if (authority.people.length === 0) return { ok: true };
@@ -49,16 +51,21 @@ function withoutRole({ authority, purpose, subject }: RequestScales, { by }: Sai
   return no('MEDIC_DECIDE_NOT_ALLOWED', `no role of ${by} is for ${subject}, so the ${purpose} does not count`);
 }
 
-/** Those approvals that count now: the last of each person. */
+/** Returns the currently valid approvals, keeping the latest from each person. */
 export function standing(scales: Scales, approvals: readonly Approval[]): Approval[] {
   const counting = approvals.filter((each) => each.answer === 'approve' && weigh(scales, each).ok);
   return counting.filter((each, i) => !counting.slice(i + 1).some((later) => voice(later) === voice(each)));
 }
 
-/** All unsigned answers are one voice: nobody can tell who speaks. */
+/**
+ * Identifies who gave an answer. All unsigned answers count as one approver, because their authors cannot be verified.
+ */
 const voice = ({ by, signature }: Answer): string => (signature === undefined ? 'anonymous' : `person ${by}`);
 
-/** Whether the approvals that stand are enough: an unsigned one, or as many people as are needed. */
+/**
+ * Checks whether the valid approvals meet the required number of approvers. An accepted unsigned approval counts as
+ * one.
+ */
 export const isEnough = ({ authority, matter }: Scales, stand: readonly Approval[]): boolean =>
   stand.length >= needOf(authority, matter).people;
 

@@ -5,13 +5,16 @@ import { BudgetRefusal, ModelFailure } from './model-failure.js';
 import type { Attempt, Reasoner, ReasonerTools } from './reasoner.js';
 
 export interface ChainDeps {
-  /** In the order in which they are asked. */
+  /** The models, in the order in which they are tried. */
   readonly models: readonly Reasoner[];
-  /** Free, and always there. */
+  /** The rule-based fallback, which is free and always available. */
   readonly rules: Reasoner;
-  /** Failed tries of one turn before the next model takes over. */
+  /** Number of failed attempts in one turn before the next model takes over. */
   readonly triesEach: number;
-  /** Models that used up their tries, by name: left alone for a while, over all turns and tickets. */
+  /**
+   * Models that exhausted their attempts, by name. They are skipped for a cooldown period, across all turns and
+   * tickets.
+   */
   readonly resting: Map<string, Rest>;
   readonly now: () => number;
 }
@@ -24,11 +27,11 @@ export interface Rest {
 const REST_MS = 5 * 60_000;
 
 /**
- * Models first, the rules when no model can or may think: each model gets its tries of a turn; one that refuses the
- * request or declines to answer passes to the next one at once, and what may not be paid for is thought by rules. Whoever
- * takes over, the thought says why.
+ * Creates a reasoner that tries the models in order and falls back to the rules. Each model gets a fixed number of
+ * attempts per turn. If a model rejects the request or declines to answer, the next one is tried immediately. If the
+ * budget forbids a call, the rules take over. The result's notes explain every fallback.
  *
- * @throws ModelFailure `retry` while the model in turn has tries left
+ * @throws ModelFailure `retry` while the current model has attempts left.
  */
 export function createChain(deps: ChainDeps): Reasoner {
   const { models, rules } = deps;
@@ -49,7 +52,7 @@ export function createChain(deps: ChainDeps): Reasoner {
   };
 }
 
-/** Limits of the ticket itself; the ceilings of month and agent are the budget's to say. */
+/** Checks the ticket's own limits. The budget enforces the monthly and per-agent ceilings. */
 function whyNothingMayBePaid({ left }: Digest): string | null {
   if (left.tokens <= 0) return "the ticket's limit of tokens is reached";
   return left.usd <= 0 ? "the ticket's limit of money is reached" : null;
@@ -62,9 +65,9 @@ interface Asking {
 
 type Outcome =
   | { readonly kind: 'thought'; readonly thought: Thought }
-  /** The next one takes over. */
+  /** Fall back to the next model. */
   | { readonly kind: 'passed'; readonly why: string }
-  /** No model may be asked. */
+  /** The budget allows no model to be called. */
   | { readonly kind: 'unpaid'; readonly why: string };
 
 async function tryModel(deps: ChainDeps, model: Reasoner, { digest, tools }: Asking): Promise<Outcome> {
@@ -86,7 +89,9 @@ async function tryModel(deps: ChainDeps, model: Reasoner, { digest, tools }: Ask
   }
 }
 
-/** Its tries of this turn are used up, or it rests from an earlier one. */
+/**
+ * Returns the reason to skip a model: it has no attempts left in this turn, or it is in cooldown after an earlier one.
+ */
 function whySkipped({ triesEach, resting, now }: ChainDeps, { name }: Reasoner, attempt: Attempt): string | null {
   const own = attempt.failures.filter(({ model }) => model === name);
   const last = own.at(-1);

@@ -1,9 +1,9 @@
 /**
- * A model could not be asked, or did not answer in a way that can be used.
+ * A model could not be reached or gave no usable response.
  *
- * - `final`: asking it again gives the same (a request that it refuses, a wrong key, an unknown model);
- * - `retry`: an overload, a cut connection, a time-out; `afterMs` is what the server asked for;
- * - `refusal`: the model declines to answer this; another one may not.
+ * - `final`: a retry would fail the same way (a rejected request, a wrong key, an unknown model).
+ * - `retry`: overload, a dropped connection or a timeout. `afterMs` is the delay that the server requested.
+ * - `refusal`: the model declined to answer. Another model might answer.
  */
 export class ModelFailure extends Error {
   override readonly name: string = 'ModelFailure';
@@ -17,7 +17,7 @@ export class ModelFailure extends Error {
   }
 }
 
-/** The API does not take back thinking of earlier turns: without it, the same conversation can go on. */
+/** The API rejected the thinking blocks of earlier turns. The conversation can continue without them. */
 export class StaleThinking extends ModelFailure {
   override readonly name = 'StaleThinking';
 
@@ -26,7 +26,7 @@ export class StaleThinking extends ModelFailure {
   }
 }
 
-/** No money may be spent on this call; the message names the ceiling. Nothing was asked. */
+/** The budget does not allow this call, so no request was sent. The message names the ceiling. */
 export class BudgetRefusal extends Error {
   override readonly name = 'BudgetRefusal';
 }

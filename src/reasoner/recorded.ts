@@ -2,17 +2,17 @@ import type { Thought } from '../domain/diagnosis/next-step.js';
 import { MedicError } from '../domain/errors.js';
 import type { Reasoner } from './reasoner.js';
 
-/** One turn of an archive. */
+/** One archived turn. */
 export interface RecordedThought {
   readonly turn: number;
   readonly thought: Thought;
 }
 
 /**
- * Answers each turn with what was thought in it before: for replay, what-if and tests. It looks at no evidence, so it can
- * be wrong about a world that went another way.
+ * Creates a reasoner that returns the recorded result for each turn, for replay, what-if runs and tests. It ignores
+ * evidence, so it can be wrong if events diverge from the recording.
  *
- * @throws MedicError `MEDIC_REASONER_NOTHING_RECORDED` from `reason`, for a turn that the archive does not hold
+ * @throws MedicError `MEDIC_REASONER_NOTHING_RECORDED` from `reason`, for a turn that is not in the archive.
  */
 export function createRecordedReasoner(archive: readonly RecordedThought[]): Reasoner {
   const byTurn = new Map(archive.map(({ turn, thought }) => [turn, thought]));
@@ -20,7 +20,7 @@ export function createRecordedReasoner(archive: readonly RecordedThought[]): Rea
     name: 'recorded',
     async reason({ ticket, turn }) {
       const thought = byTurn.get(turn);
-      // It was paid for once.
+      // The original call was already paid for.
       if (thought) return { ...thought, reasoner: 'recorded', usage: { ...thought.usage, usd: 0 } };
       const held = [...byTurn.keys()].sort((a, b) => a - b).join(', ') || 'none';
       throw new MedicError(

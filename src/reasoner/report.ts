@@ -2,7 +2,10 @@ import type { AgentReport } from '../domain/agents/agent-report.js';
 import type { Reasoner } from './reasoner.js';
 import { rulesSha } from './rules.js';
 
-/** Has no more to say than what the tools of an agent found, which is the last evidence: what is left without a model. */
+/**
+ * Creates the fallback reasoner for agent runs without a model. It only reports the findings of the agent's tools,
+ * which are the last evidence item.
+ */
 export function createReportReasoner(): Reasoner {
   return {
     name: 'rules',

@@ -12,15 +12,16 @@ import { gatherFacts } from './rules/facts.js';
 import { looksOf, nextLooks } from './rules/looks.js';
 import { ruleThatMatches } from './rules/matching.js';
 
-/** What the engine needs of a subject. */
+/** The parts of a subject that the rule engine needs. */
 export type RuleSet<P> = Pick<Subject<P>, 'rules' | 'invariants' | 'rulesVersion' | 'playbooks'> & Cures;
 
 /**
- * The offline reasoner: deterministic, free, and as careful as the other one. It follows the first rule that matches the
- * violations, asks every look that could refute a suspect, and proposes the cure of the one that stands. Where none
- * stands, two stand, or the cure was tried, it hands over to a person, with what was ruled out.
+ * Creates the offline reasoner, which is deterministic, free, and held to the same standard of evidence as a model. It
+ * follows the first rule that matches the violations, runs every query that could refute a candidate cause, and
+ * proposes the repair for the supported one. If no cause is supported, two are tied, or the repair was already tried,
+ * it escalates and reports what was ruled out.
  *
- * The body of the picture's evidence must be the picture as JSON.
+ * The body of the cluster state evidence must be the cluster state as JSON.
  */
 export function createRulesReasoner<P>(ruleSet: RuleSet<P>): Reasoner {
   const promptSha = rulesSha(ruleSet.rulesVersion);
@@ -33,7 +34,7 @@ export function createRulesReasoner<P>(ruleSet: RuleSet<P>): Reasoner {
   };
 }
 
-/** What names a state of the rules in histories, as a hash of the prompt names a prompt. */
+/** Returns the hash that identifies a version of the rules in histories, as a prompt hash identifies a prompt. */
 export const rulesSha = (version: string): string => createHash('sha256').update(`rules:${version}`).digest('hex');
 
 const NO_MODEL = {
@@ -66,12 +67,15 @@ async function think<P>({ ruleSet, digest, tools }: Turn<P>): Promise<Pick<Thoug
     nextLooks({ digest, board: lookedInto(board, digest.expects, ruleSet) }) ??
     waitForClear({ digest, checks: ruleSet.invariants, picture, board }) ??
     decide({ digest, board, target: followed.target, playbooks: ruleSet.playbooks ?? [] });
-  // Nobody is called before everything was looked at that could be.
+  // Do not escalate until every available query has been run.
   const nextStep = step.kind === 'escalate' ? (nextLooks({ digest, board }) ?? step) : step;
   return { nextStep, hypotheses: updatesOf(board, digest) };
 }
 
-/** Violations that have cleared still say where to look when nothing is violated but not everything is known. */
+/**
+ * Returns the violations to investigate. If none is active but some checks are unknown, cleared violations still show
+ * where to look.
+ */
 const symptomsOf = ({ violations, cleared }: Digest): readonly Violation[] =>
   violations.length > 0 ? violations : cleared.map(({ violation }) => violation);
 

@@ -1,32 +1,35 @@
 import { between, type Instant } from '../domain/ids.js';
 
-/** One revision while it ran, as far as Medic saw it. */
+/** A period during which Medic observed one revision running. */
 export interface Deploy {
-  /** The full hash of a commit. */
+  /** The full commit hash. */
   readonly revision: string;
-  /** When it was seen to run for the first and for the last time. */
+  /** The first and last times at which the revision was seen running. */
   readonly from: Instant;
   readonly until: Instant;
-  /** How long nothing was broken under it. */
+  /** Total time for which the service was healthy on this revision. */
   readonly wellMs: number;
-  /** When nothing was broken for the last time; `null`: something always was. */
+  /** The last time the service was healthy, or `null` if it never was. */
   readonly wellAt: Instant | null;
 }
 
-/** Older ones are forgotten. */
+/** Maximum number of deploys stored. Older ones are dropped. */
 const MOST_DEPLOYS = 20;
-/** Between two samples that are further apart nobody knows how it was. */
+/** Maximum healthy time credited between two samples. Health during a longer gap is unknown. */
 const LONGEST_STEP_MS = 60_000;
 
 export interface Seen {
   readonly at: Instant;
-  /** All that run: several while a deploy is on its way, or stopped half-way. */
+  /** All running revisions. There are several while a deploy is in progress or has stopped halfway. */
   readonly revisions: readonly string[];
-  /** `null`: not everything could be judged. */
+  /** `null` if some health checks could not be evaluated. */
   readonly isWell: boolean | null;
 }
 
-/** The deploys after one more look, in the order in which they came. What runs again after another one is a deploy of its own. */
+/**
+ * Updates the chronological list of deploys with one observation. A revision that returns after another one counts as a
+ * new deploy.
+ */
 export function noteDeploys(deploys: readonly Deploy[], { at, revisions, isWell }: Seen): readonly Deploy[] {
   const before = running(deploys);
   const goesOn = (deploy: Deploy) => before.includes(deploy) && revisions.includes(deploy.revision);
@@ -43,7 +46,7 @@ function lengthened(deploy: Deploy, { at, isWell }: Pick<Seen, 'at' | 'isWell'>)
   return { ...deploy, until: at, wellAt: at, wellMs: deploy.wellMs + sinceMs };
 }
 
-/** Those that ran at the last look. */
+/** Returns the deploys that were running at the last observation. */
 export function running(deploys: readonly Deploy[]): readonly Deploy[] {
   const last = deploys
     .map(({ until }) => until)

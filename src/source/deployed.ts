@@ -3,40 +3,43 @@ import type { Reading } from '../domain/monitor/reading.js';
 import type { SourceSettings } from '../subject/settings.js';
 import { type Deploy, running } from './deploy.js';
 
-/** What a picture holds of a subject whose source is known. */
+/** Deployment data in the cluster state of a subject whose source is configured. */
 export interface Deployed {
-  /** Full hashes of the revisions that run: one, or several while a deploy is on its way. */
+  /** Full hashes of the running revisions. There are several while a deploy is in progress. */
   readonly running: Reading<readonly string[]>;
-  /** What ran so far, the newest last. */
+  /** Deploy history, newest last. */
   readonly deploys: readonly Deploy[];
-  /** Files that differ between the last good revision and the one that came after it. */
+  /** Files that differ between the last good revision and the newer one. */
   readonly changed: Changed | null;
-  /** A revision is good once nothing was broken for so long while it ran. */
+  /** Time for which a revision must run healthily to count as good. */
   readonly provenMs: number;
   readonly source: SourceSettings;
 }
 
-/** Paths in the repository, some of them where there are many. */
+/** Paths in the repository. Long lists are truncated. */
 export interface Changed {
   readonly configuration: readonly string[];
   readonly schema: readonly string[];
 }
 
-/** A picture of a subject whose source is known. */
+/** The cluster state of a subject whose source is configured. */
 export interface WithDeployed {
   readonly deployed?: Deployed;
 }
 
-/** The newest revision that runs, and the last good one before it. */
+/** The newest running revision and the last good one before it. */
 export interface Change {
   readonly good: Deploy;
   readonly now: Deploy;
 }
 
-/** After so long a revision is itself the last good one. */
+/** Healthy running time after which the current revision itself becomes the last good one. */
 const SERVED_WELL_MS = 60 * 60_000;
 
-/** `null`: what runs has served well for long, or no good revision is known to have run before it. */
+/**
+ * Returns the most recent change of revision. Returns `null` if the running revision has been healthy for a long time,
+ * or no earlier good revision is known.
+ */
 export function changeOf({ deploys, provenMs }: Pick<Deployed, 'deploys' | 'provenMs'>): Change | null {
   const now = running(deploys).at(-1);
   if (!now || now.wellMs >= SERVED_WELL_MS) return null;
@@ -46,11 +49,13 @@ export function changeOf({ deploys, provenMs }: Pick<Deployed, 'deploys' | 'prov
   return good ? { good, now } : null;
 }
 
-/** Since when something was broken while the good revision still ran; `null`: it began later. */
+/**
+ * Returns the time at which the problem began if the good revision was still running then, or `null` if it began later.
+ */
 export function brokenBefore({ good }: Change, provenMs: number): Instant | null {
-  // Between two looks at what runs a new revision may already have done harm.
+  // Allow a margin, because a new revision can cause harm between two polls, before it is seen running.
   return good.wellAt !== null && between(good.wellAt, good.until) > 2 * provenMs ? good.wellAt : null;
 }
 
-/** As people and commands name a revision. */
+/** Abbreviates a revision for messages and commands. */
 export const short = (revision: string): string => revision.slice(0, 12);

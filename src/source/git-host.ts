@@ -4,7 +4,10 @@ import { createLocalHost } from '../host/local.js';
 import { SOURCE_HOST } from '../policy/readers/git.js';
 import { openView, type View } from './view.js';
 
-/** Beside what the view leaves out: no configuration of the machine, no question, no file that is written, no network. */
+/**
+ * Environment that adds to the view's isolation. It disables machine-wide configuration, prompts, file writes and
+ * network access.
+ */
 const QUIET = {
   GIT_CONFIG_NOSYSTEM: '1',
   GIT_CONFIG_GLOBAL: '/dev/null',
@@ -18,13 +21,16 @@ const QUIET = {
 
 export interface GitHostOptions {
   readonly repository: string;
-  /** A folder of Medic's own, for its view of the repository. */
+  /** A Medic-owned folder for its view of the repository. */
   readonly dir: string;
-  /** PATH on which `git` is found. */
+  /** PATH used to find `git`. */
   readonly path: string;
 }
 
-/** The repository as a host on which `git` reads. One that is missing, or comes later, is an outcome like any other. */
+/**
+ * Exposes the repository as a host that runs read-only `git` commands. A missing repository is reported as an ordinary
+ * failed outcome, and is picked up if it appears later.
+ */
 export function createGitHost({ repository, dir, path }: GitHostOptions): Host {
   const host = createLocalHost({ name: SOURCE_HOST, path, cwd: dir, env: { ...QUIET, GIT_DIR: dir } });
   let view: Promise<View> | null = null;

@@ -12,7 +12,7 @@ import { withSource } from './subject.js';
 import { type DeployWatch, watchDeploys } from './watch-deploys.js';
 
 export interface SourceDeps {
-  /** For Medic's view of the repository. */
+  /** Folder for Medic's view of the repository. */
   readonly dir: string;
   readonly memory: Memory;
   readonly watch: Pick<WatchTimes, 'proofWindowMs' | 'sampleMs'>;
@@ -21,10 +21,13 @@ export interface SourceDeps {
   readonly now: () => number;
 }
 
-/** Between two looks at what runs, while there is no ticket. */
+/** Number of sample intervals between polls of the running revision while there is no ticket. */
 const SAMPLES_APART = 3;
 
-/** A subject whose source is in reach: each picture says what runs, and the repository is one of its hosts. */
+/**
+ * Attaches a source repository to a subject. Each cluster state then includes the running revisions, and the repository
+ * becomes one of the subject's hosts.
+ */
 export async function openSource(open: OpenSubject, source: SourceSettings, deps: SourceDeps): Promise<OpenSubject> {
   const { dir, env, watch } = deps;
   const { on = OWN_HOST, repository } = source;
@@ -58,7 +61,10 @@ const seeing =
     return { ...(picture as object), deployed: await deploys.note(isWell(subject, picture)) };
   };
 
-/** `null`: nothing is known to be broken, and not everything could be judged. */
+/**
+ * Checks whether the subject is healthy. Returns `null` if nothing is known to be broken but some checks could not be
+ * evaluated.
+ */
 function isWell({ invariants }: Subject<unknown>, picture: unknown): boolean | null {
   const checks = invariants.filter(({ use }) => use === 'files').map((invariant) => invariant.check(picture));
   if (checks.some(({ broken }) => broken.length > 0)) return false;

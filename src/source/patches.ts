@@ -21,12 +21,12 @@ export interface PatchesOptions {
 const APPLY_MS = 60_000;
 const TEST_MS = 5 * 60_000;
 const MAX_BYTES = 64 * 1024;
-/** Of what a test printed that failed. */
+/** Number of characters kept from the end of a failed command's output. */
 const LAST_CHARACTERS = 1_000;
-/** A plan is ruled on several times, and its patch is tried once. */
+/** Maximum number of cached results. Policy evaluates a plan several times, but its patch is tested only once. */
 const MOST_KEPT = 10;
 
-/** Tries patches in copies of the repository, beside that of the user. */
+/** Tests patches in temporary copies of the repository, leaving the user's copy untouched. */
 export function createPatches(options: PatchesOptions): Patches {
   const tried = new Map<string, PatchTrial>();
   return {
@@ -69,7 +69,10 @@ async function tryIn(folder: string, { revision, diff }: Patch, trying: Trying):
     : testIn(copy, source.test, { ...trying, applies });
 }
 
-/** What cannot be tested for want of a sandbox is for a person to judge. */
+/**
+ * Runs the test command in a sandbox. If no sandbox is available, the patch is marked untested and left for a person to
+ * judge.
+ */
 async function testIn(
   folder: string,
   command: string,

@@ -6,17 +6,17 @@ import type { Changed } from './deployed.js';
 
 const WITHIN_MS = 10_000;
 const MAX_BYTES = 64 * 1024;
-/** Of what the command prints, one for each node and more. */
+/** Maximum number of distinct words read from the command's output. Allows for one per node and more. */
 const MOST_WORDS = 100;
 const MOST_PATHS = 10;
 
-/** Where the command of a subject runs, and its repository. */
+/** The host that runs the subject's command, and the host that reads its repository. */
 export interface Places {
   readonly host: Host;
   readonly git: Host;
 }
 
-/** Full hashes of what runs, each once. Rejects with words for a person. */
+/** Returns the distinct full hashes of the running revisions. Rejects with a human-readable message. */
 export async function askRunning(source: SourceSettings, { host, git }: Places): Promise<readonly string[]> {
   const { running } = source;
   if (running === undefined) return [await newestCommit(source, git)];
@@ -24,7 +24,7 @@ export async function askRunning(source: SourceSettings, { host, git }: Places):
   const words = [...new Set(said.match(WORD) ?? [])].slice(0, MOST_WORDS);
   const commits = await commitsOf(words, git);
   const named = words.filter((word) => commits.has(word));
-  // A branch of that name may be there by chance.
+  // Prefer hashes, because another word may match a branch name by coincidence.
   const meant = named.some(isHash) ? named.filter(isHash) : named;
   if (meant.length > 0) return [...new Set(meant.map((word) => commits.get(word) as string))];
   const lost = words.find(isHash);
@@ -41,7 +41,7 @@ async function newestCommit(source: SourceSettings, git: Host): Promise<string> 
 const WORD = /[\p{L}\p{N}][\p{L}\p{N}._/+-]*/gu;
 const isHash = (word: string): boolean => /^[0-9a-f]{7,64}$/.test(word);
 
-/** The commits that hashes, tags and branches name. */
+/** Resolves hashes, tags and branch names to commits. */
 async function commitsOf(names: readonly string[], git: Host): Promise<ReadonlyMap<string, string>> {
   if (names.length === 0) return new Map();
   const asked = quote(names.map((name) => `${name}^{commit}`).join('\n'));
@@ -50,7 +50,7 @@ async function commitsOf(names: readonly string[], git: Host): Promise<ReadonlyM
   return new Map(names.flatMap((name, at) => (commits[at] ? [[name, commits[at]] as const] : [])));
 }
 
-/** What of its configuration and schema differs between two revisions. Rejects as `askRunning` does. */
+/** Lists the configuration and schema files that differ between two revisions. Rejects like `askRunning`. */
 export async function askChanged(
   source: Pick<SourceSettings, 'within' | 'configuration' | 'schema'>,
   [from, to]: readonly [string, string],
@@ -64,10 +64,10 @@ export async function askChanged(
   return { configuration: await between(source.configuration), schema: await between(source.schema) };
 }
 
-/** What is checked out, or would be. Rejects as `askRunning` does. */
+/** Returns the commit that HEAD points to. Rejects like `askRunning`. */
 export const askHead = async (git: Host): Promise<string> => (await output(git, 'git rev-parse HEAD')).trim();
 
-/** Those paths of the settings that a revision does not have. Rejects as `askRunning` does. */
+/** Lists the configured paths that do not exist in a revision. Rejects like `askRunning`. */
 export async function askMissing(source: SourceSettings, revision: string, git: Host): Promise<readonly string[]> {
   const paths = [...source.configuration, ...source.schema];
   const there = await Promise.all(
@@ -76,7 +76,7 @@ export async function askMissing(source: SourceSettings, revision: string, git: 
   return paths.filter((_, at) => there[at]?.trim() === '');
 }
 
-/** Paths from the folder of the service on, as they stand on a command line of git; none: all of the service. */
+/** Formats paths relative to the service's folder as git arguments. An empty list selects the whole service. */
 export const pathsOf = ({ within }: Pick<SourceSettings, 'within'>, paths: readonly string[] = []): string =>
   paths.length === 0
     ? quote(within ?? '.')

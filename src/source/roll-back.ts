@@ -10,17 +10,17 @@ import { type Deployed, short, type WithDeployed } from './deployed.js';
 
 export const ROLL_BACK = 'roll-back';
 
-/** A deploy replaces what runs node by node. */
+/** Timeout for a deploy, which replaces the running revision one node at a time. */
 const DEPLOY_MS = 10 * 60_000;
 
-/** Gone as soon as no node runs the revision. */
+/** The cause class for a faulty deploy. It is resolved as soon as no node runs the revision. */
 export const badDeploy: CauseClass<WithDeployed> = {
   class: BAD_DEPLOY,
   title: 'a revision that was deployed does not work; its target is the revision',
   isGone: ({ deployed }, target) => opposite(whetherRuns(deployed, target)),
 };
 
-/** Deploys the last good revision in place of its target. */
+/** Replaces the target revision with the last good one. */
 export const rollBack: Action<WithDeployed> = {
   name: ROLL_BACK,
   describe: (target) => `roll back from ${target} to the last good revision`,
@@ -46,7 +46,7 @@ export const rollBack: Action<WithDeployed> = {
   timeoutMs: DEPLOY_MS,
 };
 
-/** Whether any node runs a revision, which may be named by its first digits. */
+/** Checks whether any node runs a revision, which may be given as a hash prefix. */
 export function whetherRuns(deployed: Deployed | undefined, target: Target): Judged {
   if (!deployed) return { verdict: 'unknown', reason: 'nobody tells which revision runs' };
   const { running } = deployed;
@@ -55,7 +55,10 @@ export function whetherRuns(deployed: Deployed | undefined, target: Target): Jud
   return { verdict: runs ? 'yes' : 'no', reason: `${running.value.map(short).join(' and ')} runs` };
 }
 
-/** The full hash. Older runs of the same revision count as it. */
+/**
+ * Returns the full hash of the last good revision before the target. Earlier deploys of the target revision are
+ * skipped.
+ */
 export function goodBefore(deployed: Deployed | undefined, target: Target): string | null {
   const { deploys = [], provenMs = 0 } = deployed ?? {};
   const at = deploys.findLastIndex(({ revision }) => isNamed(revision, target));
@@ -71,7 +74,10 @@ function deploy(deployed: Deployed | undefined, revision: string): ShellCall {
   return { kind: 'shell', host: on, command: fill(template, { revision }) };
 }
 
-/** The command that medic.yaml names for it: it puts one revision in the place of another, which can be taken back. */
+/**
+ * Builds the classifier for the deploy command in medic.yaml. The command replaces one revision with another, which is
+ * reversible.
+ */
 export function deployRow(template: string): CommandRow {
   const words = fill(template, { revision: '\n' }).split(' ').filter(Boolean);
   const forms = words.map((word) => new RegExp(`^${escaped(word).replace('\n', '[0-9a-f]{40,64}')}$`));

@@ -8,7 +8,10 @@ import { ROLL_BACK } from './roll-back.js';
 
 type Rule = DiagnosisRule<WithDeployed>;
 
-/** The rules of a subject, each of which also suspects what was deployed last; and one for what none of them explains. */
+/**
+ * Adds the latest deploy as a candidate cause to each of a subject's rules. Also adds a fallback rule for violations
+ * that no other rule explains.
+ */
 export const withDeploys = (rules: readonly Rule[]): readonly Rule[] => [
   ...rules.map((rule) => ({
     ...rule,
@@ -34,7 +37,10 @@ interface Deploying {
   readonly change: Change;
 }
 
-/** What was deployed broke it. Only looked at when nothing else explains the trouble. */
+/**
+ * The candidate cause that the new revision broke the service. It is supported only if nothing else explains the
+ * problem.
+ */
 function newRevision(of: Deploying, others: readonly Suspect<WithDeployed>[]): Suspect<WithDeployed> {
   const { deployed, change } = of;
   const [now, good] = [short(change.now.revision), short(change.good.revision)];
@@ -63,7 +69,10 @@ function newRevision(of: Deploying, others: readonly Suspect<WithDeployed>[]): S
   return { cause, claim: `${now}, which was deployed last, does not work`, looks: [commits], assess, ...cureOf(of) };
 }
 
-/** The explanation that a roll-back has to refute: it would change nothing. */
+/**
+ * The competing hypothesis that the problem predates the deploy, so a rollback would not help. It must be refuted
+ * before rolling back.
+ */
 function oldRevision({ deployed, change }: Deploying): Suspect<WithDeployed> {
   const good = short(change.good.revision);
   return {
@@ -86,7 +95,10 @@ const schemaWords = ({ changed }: Deployed): string =>
 const refuted = { status: 'refuted', confidence: 0.05, for: [], against: [] } as const;
 const open = (because: string): Assessment => ({ status: 'open', confidence: 0.3, for: [], against: [], because });
 
-/** None where an older revision might not read what a newer one wrote, or where nobody said how one is deployed. */
+/**
+ * Returns the rollback repair. There is none if the older revision might be unable to read the newer one's data, or if
+ * no deploy command is configured.
+ */
 function cureOf({ deployed, change }: Deploying): Pick<Suspect<WithDeployed>, 'cure'> {
   const { source, changed } = deployed;
   if (!source.deploy || !changed || changed.schema.length > 0) return {};
@@ -102,13 +114,13 @@ function cureOf({ deployed, change }: Deploying): Pick<Suspect<WithDeployed>, 'c
   };
 }
 
-/** What was deployed since the last good time. */
+/** Builds the query that lists the commits deployed since the last good revision. */
 export const commitsOf = ({ source }: Deployed, { good, now }: Change): ShellCall =>
   onSource(
     `git log --no-decorate --date=iso --format='%h %ad %an: %s' -n 20 ${short(good.revision)}...${short(now.revision)} -- ${pathsOf(source)}`,
   );
 
-/** What it did to files of the service. */
+/** Builds the query that shows how the deploy changed the given files of the service. */
 export const differenceOf = ({ source }: Deployed, { good, now }: Change, paths: readonly string[]): ShellCall =>
   onSource(`git diff ${short(good.revision)} ${short(now.revision)} -- ${pathsOf(source, paths)}`);
 

@@ -5,15 +5,19 @@ import { MedicError } from '../domain/errors.js';
 import { writeAtomically } from '../evidence/write-atomically.js';
 
 /**
- * A repository to read from, in a folder of Medic's own: the objects and the references of the user's one, and none of its
- * configuration. So nothing that stands there can run: no hook, pager, filter, external diff, file monitor or remote.
+ * A read-only view of the user's repository in a Medic-owned folder. It shares the objects and references but none of
+ * the configuration, so no configured hook, pager, filter, external diff, file monitor or remote can run.
  */
 export interface View {
-  /** Brings what a checkout changes up to date. */
+  /** Updates HEAD, which a checkout may have changed. */
   refresh(): Promise<void>;
 }
 
-/** `dir` becomes what `GIT_DIR` names. Throws `MEDIC_SOURCE_REPOSITORY` where there is no repository. */
+/**
+ * Creates the view in `dir`, for use as `GIT_DIR`.
+ *
+ * @throws `MEDIC_SOURCE_REPOSITORY` if there is no repository.
+ */
 export async function openView(repository: string, dir: string): Promise<View> {
   const own = await gitDirOf(repository);
   const shared = await commonDirOf(own);
@@ -22,7 +26,7 @@ export async function openView(repository: string, dir: string): Promise<View> {
   await writeFile(join(dir, 'objects/info/alternates'), `${join(shared, 'objects')}\n`);
   await writeFile(join(dir, 'info/attributes'), HIDDEN.map((name) => `${name} -diff\n`).join(''));
   await writeFile(join(dir, 'config'), configOf(await readFile(join(shared, 'config'), 'utf8').catch(() => '')));
-  // Not all of them are there in each repository, and some come later.
+  // Not every repository has all of these, and some are created later.
   for (const name of ['refs', 'packed-refs', 'reftable', 'shallow']) await symlink(join(shared, name), join(dir, name));
   let head = '';
   const refresh = async () => {
@@ -34,7 +38,7 @@ export async function openView(repository: string, dir: string): Promise<View> {
   return { refresh };
 }
 
-/** Only their names are told by a difference, whoever put them into a repository. */
+/** Patterns of secret files. A diff shows only their names, even if they were committed. */
 const HIDDEN = [
   '.env',
   '.env.*',
@@ -49,7 +53,10 @@ const HIDDEN = [
   '.netrc',
 ];
 
-/** What says how objects and references are stored, as a repository cannot be read without it. */
+/**
+ * Builds a config that copies only the object and reference storage formats, without which the repository cannot be
+ * read.
+ */
 function configOf(theirs: string): string {
   const value = (name: string) => new RegExp(`^\\s*${name}\\s*=\\s*"?(\\w+)"?\\s*$`, 'im').exec(theirs)?.[1];
   const [format, references] = [value('objectformat'), value('refstorage')];
@@ -67,7 +74,10 @@ function configOf(theirs: string): string {
   ].join('\n');
 }
 
-/** Where git keeps a repository: beside its files, where a worktree or a submodule says, or all that there is. */
+/**
+ * Finds the git directory. It is `.git`, the location that a worktree or submodule points to, or the folder itself in a
+ * bare repository.
+ */
 async function gitDirOf(repository: string): Promise<string> {
   const beside = join(repository, '.git');
   if (existsSync(beside)) {
@@ -84,7 +94,7 @@ async function commonDirOf(gitDir: string): Promise<string> {
   return resolve(gitDir, common.trim());
 }
 
-/** A folder within a repository is named as such. */
+/** Explains why a folder is not a repository, with a specific hint if it is inside one. */
 function whyNone(folder: string): string {
   for (let above = dirname(folder); above !== dirname(above); above = dirname(above))
     if (existsSync(join(above, '.git')))

@@ -13,20 +13,20 @@ export interface WatchDeploysOptions {
   readonly memory: Memory;
   /** See {@link Deployed}. */
   readonly provenMs: number;
-  /** What runs is asked for so often, and always for a ticket. */
+  /** Interval between polls of the running revisions. A ticket always triggers a fresh poll. */
   readonly everyMs: number;
   readonly warn: (why: string) => void;
   readonly now: () => number;
 }
 
 export interface DeployWatch {
-  /** Asks what runs. `usual`: only if that is due, and without waiting for the answer. */
+  /** Polls the running revisions. With `usual`, polls only if one is due and does not wait for the result. */
   ask(how: 'usual' | 'now'): Promise<void>;
-  /** Takes how the service is with what runs. */
+  /** Records the service's health on the running revisions. */
   note(isWell: boolean | null): Promise<Deployed>;
 }
 
-/** How often what it knows is written although nothing was deployed. */
+/** Interval at which the deploy history is saved when nothing new was deployed. */
 const KEEP_MS = 60_000;
 
 const KEPT = z.array(
@@ -36,7 +36,7 @@ const KEPT = z.array(
   }),
 );
 
-/** Remembers which revisions ran, and how the service was with them. */
+/** Tracks which revisions have run and how healthy the service was on each. */
 export async function watchDeploys(options: WatchDeploysOptions): Promise<DeployWatch> {
   const { source, places, memory, provenMs, everyMs, warn, now } = options;
   const compare = comparing(options);
@@ -82,7 +82,7 @@ const seen = ({ source: { on = 'medic', running }, now }: WatchDeploysOptions) =
   source: running === undefined ? 'its repository' : `${on}$ ${running}`,
 });
 
-/** What a deploy changed, asked once for each. */
+/** Returns a function that lists the files changed by a deploy. Each deploy is queried only once. */
 function comparing({ source, places, provenMs }: WatchDeploysOptions) {
   let told: { readonly of: string; readonly changed: Promise<Changed | null> } = {
     of: '',

@@ -1,20 +1,20 @@
-/** Where something listens. */
+/** A host and port on which a service listens. */
 export interface Address {
-  /** As a socket wants it: without brackets, in small letters. */
+  /** In the form that a socket expects, which is lower case and without brackets. */
   readonly host: string;
-  /** Empty: none was given. */
+  /** Empty if no port was given. */
   readonly port: string;
 }
 
-/** `kv-1:20160`, `[fd00::1]:20160`, `10.0.1.4`. */
+/** Parses an address such as `kv-1:20160`, `[fd00::1]:20160` or `10.0.1.4`. */
 export function addressOf(text: string): Address {
   const [, bracketed, plain, port = ''] = /^(?:\[([^\]]*)\]|([^:]*))(?::(\d*))?$/.exec(text) ?? [];
-  // Several colons without brackets are an IPv6 address, and no port.
+  // Several colons without brackets mean an IPv6 address with no port.
   const host = bracketed ?? plain ?? text;
   return { host: host.toLowerCase(), port };
 }
 
-/** `host:port`, with brackets around an IPv6 address. */
+/** Formats an address as `host:port`, with brackets around an IPv6 address. */
 export function addressText({ host, port }: Address): string {
   const shown = host.includes(':') ? `[${host}]` : host;
   return port === '' ? shown : `${shown}:${port}`;
@@ -24,11 +24,11 @@ const WILDCARDS = ['', '*', '0.0.0.0', '::', '0:0:0:0:0:0:0:0'];
 const isLoopback = (host: string): boolean => /^(127\.|::1$|localhost$)/.test(host);
 
 /**
- * Where a port is reached that a node says it listens on. A wildcard, or loopback told to others, is no address to go to: it
- * would be that of whoever asks.
+ * Converts the listen address that a node reports into one that Medic can connect to. A wildcard, or loopback on a
+ * remote node, would point at the caller's own machine, so the node's known host is used instead.
  *
- * @param node - an address at which others know the node
- * @param from - the way by which we came to it: by loopback, the node may well be on this machine
+ * @param node - An address by which other members know the node.
+ * @param from - The address through which Medic reached the node. If it is loopback, the node may be on this machine.
  */
 export function reachedAt(told: string, node: string, from = node): string {
   const [bound, known] = [addressOf(told), addressOf(node)];

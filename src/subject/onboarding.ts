@@ -4,38 +4,52 @@ import type { Reading } from '../domain/monitor/reading.js';
 import type { HostSettings, SubjectSettings } from './settings.js';
 
 /**
- * How a service that Medic did not make is made known to it, by `medic observe` and `medic init`, and what `medic doctor`
- * says of it. `Settings`: what medic.yaml says of one subject of this type.
+ * Onboards a service that Medic did not create, through `medic observe` and `medic init`, and checks it for `medic
+ * doctor`. `Settings` is the medic.yaml entry for one subject of this type.
  */
 export interface Onboarding<Settings extends SubjectSettings> {
-  /** Of the error when there is nobody to meet. */
+  /** Error code used when the service cannot be reached. */
   readonly unreadable: ErrorCode;
-  /** Its own keys, from what the command line says; they are checked as if they stood in medic.yaml. Secrets are named, not read. */
+  /**
+   * Builds the type-specific settings from command-line flags. They are validated as if they came from medic.yaml.
+   * Secrets are referenced, not read.
+   */
   fromCommandLine(flags: EntranceFlags, env: MeetDeps['env']): Record<string, unknown>;
-  /** One look at who is there, in words: `cluster 7, v8.5.0, 3 PD members, 4 stores`. Throws `MEDIC_SECRET_MISSING`. */
+  /**
+   * Queries the service once and describes it, for example `cluster 7, v8.5.0, 3 PD members, 4 stores`.
+   *
+   * @throws `MEDIC_SECRET_MISSING` if a secret is missing.
+   */
   meet(settings: Settings, deps: MeetDeps): Promise<Reading<string>>;
-  /** What a first medic.yaml says of it. */
+  /** Drafts the service's entry for an initial medic.yaml. */
   sketch(flags: EntranceFlags, deps: MeetDeps): Promise<Sketch>;
-  /** Reads what it is reached with, certificates and tokens, and connects to nothing. Throws what is wrong with one. */
+  /**
+   * Reads the service's certificates and tokens without connecting to anything. Throws if one of them has a problem.
+   */
   credentials(settings: Settings, deps: MeetDeps): Promise<void>;
-  /** What a lab has to be to be like it; throws `unreadable`. Absent: there is no such lab. */
+  /**
+   * Returns the cluster spec that a lab needs to resemble this service. Throws the `unreadable` error if the service
+   * cannot be read. Omitted if there is no such lab.
+   */
   likeness?(settings: Settings, deps: MeetDeps): Promise<Likeness>;
-  /** Whether it can be read and what is wrong with it; the hosts are looked at by whoever asks. */
+  /** Checks whether the service can be read and reports its problems. The caller checks the hosts. */
   examine(settings: Settings, deps: MeetDeps): Promise<readonly Finding[]>;
 }
 
-/** A flag from which `observe` or `init` can begin. */
+/** A flag that gives `observe` or `init` its starting point. */
 export interface Entrance {
-  /** `pd`, for `--pd` */
+  /** The flag name, such as `pd` for `--pd`. */
   readonly flag: string;
-  /** `urls`, for `--pd <urls>` */
+  /** The value placeholder, such as `urls` for `--pd <urls>`. */
   readonly value: string;
   readonly what: string;
-  /** `init`: it describes a service that need not run. */
+  /**
+   * The commands that accept the flag. `init` alone means that the flag describes a service that need not be running.
+   */
   readonly of: 'observe and init' | 'init';
 }
 
-/** The entrance that was given, and the flags for TLS that all have; files are absolute paths. */
+/** The starting flag that was given, and the TLS flags common to all types. File paths are absolute. */
 export interface EntranceFlags {
   readonly entrance: string;
   readonly value: string;
@@ -47,32 +61,32 @@ export interface EntranceFlags {
 
 export interface MeetDeps {
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** Epoch ms. */
+  /** Returns milliseconds since the epoch. */
   readonly now: () => number;
 }
 
 export interface Sketch {
-  /** What whoever deployed it calls it. */
+  /** The name that the service was deployed under. */
   readonly name?: string;
-  /** For the first line of the file: `the PD of cluster 7`. */
+  /** Source description for the file's first line, such as `the PD of cluster 7`. */
   readonly from: string;
-  /** Its own keys with their comments, as lines of YAML that begin at the margin. */
+  /** The type-specific keys and their comments, as unindented YAML lines. */
   readonly lines: readonly string[];
   readonly hosts: readonly HostSketch[];
-  /** What was found, for the screen: `3 PD endpoints`. */
+  /** Summary of the findings to show the user, such as `3 PD endpoints`. */
   readonly words: string;
 }
 
-/** A host of medic.yaml before it has a name and a way to it. */
+/** A host entry for medic.yaml that does not have a name or an access method yet. */
 export type HostSketch = Pick<HostSettings, 'address' | 'services' | 'ssh' | 'systemd'>;
 
-/** Sizes by their name, like `{ stores: 4 }`; what is not given is as usual. */
+/** Sizes by name, such as `{ stores: 4 }`. Omitted sizes use their defaults. */
 export type LabShape = Readonly<Record<string, number>>;
 
-/** What a service of a user is like, as far as a lab can be. */
+/** The spec of a user's cluster, limited to what a lab can reproduce. */
 export interface Likeness {
   readonly shape: LabShape;
-  /** Of its programs, each once: `{ pd: ['v7.5.1'] }` */
+  /** The distinct versions of each program, such as `{ pd: ['v7.5.1'] }`. */
   readonly versions: Readonly<Record<string, readonly string[]>>;
   readonly settings: Readonly<Record<string, string | number>>;
 }

@@ -13,84 +13,97 @@ import type { QuorumPicture } from '../policy/quorum-picture.js';
 import type { Capacity, CommandRow, HttpRow } from '../policy/row.js';
 
 /**
- * A system under care. Everything Medic needs to know about it is here; a second subject needs no change outside its
- * own folders. `P` is its picture. All members are pure; what touches the world is `SubjectEyes`.
+ * A system that Medic manages. This interface holds everything that Medic needs to know about it, so a new subject
+ * needs no changes outside its own folders.
+ *
+ * `P` is the type of its cluster state. All members are pure. Side effects belong in `SubjectEyes`.
  */
 export interface Subject<P> {
   readonly name: string;
   readonly invariants: readonly Invariant<P>[];
-  /** The closed list. `other` is not in it. */
+  /** The complete list of cause classes, excluding `other`. */
   readonly causes: readonly CauseClass<P>[];
   /**
-   * Classes of causes whose symptoms look like a lack of capacity elsewhere: before something healthy is restarted, moved or
-   * added to, a look must have refuted each of them. Absent: none.
+   * Cause classes whose symptoms resemble a lack of capacity elsewhere. A query must refute each of them before a
+   * healthy component is restarted, moved or scaled up. If omitted, there are none.
    */
   readonly upstream?: readonly string[];
   readonly actions: readonly Action<P>[];
   readonly commandRows: readonly CommandRow[];
   readonly httpRows: readonly HttpRow[];
   readonly rules: readonly DiagnosisRule<P>[];
-  /** Changes with the rules: a turn that was thought with the same ones would be thought the same. */
+  /** Version that changes whenever the rules do. A turn evaluated with the same version gives the same result. */
   readonly rulesVersion: string;
-  /** Groups and members for the quorum kernel; needs a picture of tier `placement`. */
+  /** Returns the groups and members for the quorum check. Requires a cluster state of tier `placement`. */
   quorum(picture: P): QuorumPicture;
   /**
-   * Who a target is (name, id, address, start of its process), for the basis of a ruling: another process under the same
-   * name is another target. Facts that change by themselves in a healthy system do not belong here.
+   * Returns the approval facts that identify a target: its name, ID, address and process start time. A different
+   * process under the same name is a different target. Facts that change by themselves in a healthy system do not
+   * belong here.
    */
   identity(picture: P, target: Target): readonly BasisFact[];
   /**
-   * What somebody on call asks first when these violations show, the most telling first; at most eight are asked. A ticket has
-   * the answers before its first thought, so that no turn of a model goes into asking for them. Absent: nothing.
+   * Returns the queries that an on-call engineer would run first for these violations, most informative first. At most
+   * eight are run. They run before the first reasoner call, so no model turn is spent requesting them. If omitted,
+   * there are none.
    */
   firstLooks?(violations: readonly Violation[], picture: P): readonly Call[];
-  /** What in this picture looks wrong and is as it should be. Absent: nothing ever is. */
+  /** Lists conditions in the cluster state that look wrong but are expected. If omitted, there are none. */
   expectations?(picture: P): readonly Expectation[];
   /**
-   * What playbooks may be told of a target, by name: the `host` on which it runs, its `unit`, its `address`. What is not known is
-   * left out. Absent: only its name.
+   * Returns a target's playbook parameters, such as its `host`, `unit` and `address`. Unknown values are left out. If
+   * omitted, only the target's name is available.
    */
   parametersOf?(picture: P, target: Target): Readonly<Record<string, string>>;
-  /** Plans of the installation. Their steps stand among the actions, as `NAME/1`, `NAME/2`. Absent: none. */
+  /**
+   * The installation's playbooks. Their steps are listed among the actions as `NAME/1`, `NAME/2` and so on. If omitted,
+   * there are none.
+   */
   readonly playbooks?: readonly Playbook[];
-  /** How its clients are served, in one line, beside what is usual; `null` or absent: nobody tells. */
+  /**
+   * Summarises in one line how clients are being served compared with normal. `null` or omitted if there is no such
+   * data.
+   */
   clients?(picture: P): string | null;
   /**
-   * What somebody may mean who asks about a member that no check finds broken: the rules then look into it as if it were. The first is
-   * meant where no word tells. Absent: nothing.
+   * Lists the checks that a user may mean when asking about a member that passes all checks. The rules then investigate
+   * as if that check had failed. The first is used if no keyword matches. If omitted, there are none.
    */
   doubts?(picture: P, target: Target): readonly Doubt[];
-  /** What monitoring systems know of its causes. They count where one is connected. Absent: nothing. */
+  /**
+   * Signals in monitoring systems that indicate the subject's causes. They are used only if such a system is connected.
+   * If omitted, there are none.
+   */
   readonly signs?: readonly Sign[];
-  /** Names of the tools beside the service that can be asked like its own APIs. Absent: none. */
+  /** Names of external tools that can be queried like the service's own APIs. If omitted, there are none. */
   readonly tools?: readonly string[];
-  /** How the service tells which of its settings are not as shipped. Absent: it does not. */
+  /** Queries that reveal the service's non-default settings. Omitted if the service does not report them. */
   readonly shippedSettings?: ShippedSettings;
   /** Lists the sources that gave no data in this sample, the most important first. */
   missingSources?(picture: P): readonly MissingSource[];
-  /** At most 12 lines for the digest, the trail and the screen. */
+  /** Summarises the cluster state in at most 12 lines, for the reasoner input, the timeline and the CLI. */
   summary(picture: P): readonly string[];
   /**
-   * What an answer says, in one line, for the digest, the trail and the screen: `tikv-2 exited 137, died`. Asked only for
-   * good answers (exit 0, HTTP 2xx). `null` or absent: the answer's first line stands for it.
+   * Summarises a response in one line for the reasoner input, the timeline and the CLI, for example `tikv-2 exited 137,
+   * died`. Called only for successful responses (exit 0 or HTTP 2xx). If `null` or omitted, the response's first line
+   * is used.
    */
   describeAnswer?(call: Call, body: string): string | null;
   /**
-   * The answer without what clients of the service keep in it, before anybody sees it and it is written down. Absent: its answers hold
-   * nothing of that.
+   * Redacts customer data from a response before it is shown or stored. Omitted if responses contain no customer data.
    */
   maskAnswer?(call: Call, body: string): string;
   /**
-   * What matters in a long answer, in lines of which the first are the most telling; about 1 KiB of it is shown. Asked as
-   * `describeAnswer` is. `null` or absent: its first and its last lines stand for it.
+   * Extracts the important lines of a long response, most informative first. About 1 KiB is shown. Called under the
+   * same conditions as `describeAnswer`. If `null` or omitted, the first and last lines are used.
    */
   condenseAnswer?(call: Call, body: string): string | null;
   /**
-   * Command lines that tell on its hosts how its processes are, as a model is shown them: `labctl inspect NODE`. Asked anew for
-   * each thought. Absent: none.
+   * Lists host commands that report process status, as shown to a model, such as `labctl inspect NODE`. Called again
+   * for each reasoner call. If omitted, there are none.
    */
   hostLooks?(): readonly string[];
-  /** What a model must know about this kind of system, beyond the runbook of the agent. */
+  /** Background that a model needs about this kind of system, in addition to the agent's runbook. */
   readonly promptContext: string;
 }
 
@@ -103,73 +116,88 @@ export interface MissingSource {
   readonly unavailable: boolean;
 }
 
-/** A check, and the words by which people mean it. */
+/** A health check and the keywords that users refer to it by. */
 export interface Doubt {
-  /** Name of an invariant. */
+  /** Name of a health check. */
   readonly invariant: string;
-  /** In small letters. Absent: none is needed. */
+  /** Lower-case keywords. If omitted, no keyword is needed. */
   readonly words?: readonly string[];
 }
 
-/** By what a monitoring system tells a cause. One part of it is enough. */
+/** A PromQL query or alert that indicates a cause. Either is sufficient. */
 export interface Sign {
-  /** Class of the cause. */
+  /** The cause class. */
   readonly cause: string;
-  /** PromQL with `{{host}}` for the address of the target's host, as it stands in a regular expression. */
+  /**
+   * A PromQL expression. `{{host}}` is replaced with the address of the target's host, escaped for a regular
+   * expression.
+   */
   readonly query?: string;
-  /** It is there when a value is greater. */
+  /** The signal is present if any value exceeds this threshold. */
   readonly above?: number;
-  /** What the value is, before it: `ms that a write takes:` */
+  /** Label printed before the value, such as `ms that a write takes:`. */
   readonly says: string;
-  /** Set when a value within the bound speaks against the cause. */
+  /** Set if a value at or below the threshold refutes the cause. */
   readonly refutes?: true;
-  /** Names of alerts that say so of an `instance` on that host. */
+  /** Names of alerts that indicate the cause when their `instance` is on that host. */
   readonly alerts?: readonly string[];
 }
 
-/** Read-only questions, and what their answers say. */
+/** Read-only queries for a service's settings, and a function that finds non-default values in the responses. */
 export interface ShippedSettings {
   readonly asks: readonly HttpCall[];
-  /** @param answers - parsed JSON, in the order of `asks` */
+  /**
+   * Lists the settings that differ from their defaults.
+   *
+   * @param answers - Parsed JSON responses, in the order of `asks`.
+   */
   compare(answers: readonly unknown[]): readonly Omit<OddSetting, 'history'>[];
 }
 
 /**
- * `vitals`: cheap facts of every sample. `placement`: also who holds what, and what hosts say that are not asked all the time;
- * for tickets only.
+ * Level of detail of an observation. `vitals` has the cheap facts collected in every sample. `placement` adds data
+ * placement and readings from hosts that are not polled continuously, and is used only for tickets.
  */
 export type Tier = 'vitals' | 'placement';
 
-/** The effectful half of a subject. */
+/** The observer, which is the part of a subject that has side effects. */
 export interface SubjectEyes<P> {
   /**
-   * Never throws for a silent cluster: gaps are part of the picture.
+   * Reads the cluster state. Never throws if the cluster is not responding, because missing readings are part of the
+   * state.
    *
-   * @param proving - it is a sample of the proof that this cause is gone: hosts that can tell nothing of that need not be asked
+   * @param proving - Set if the sample verifies that this cause is gone. Hosts that are irrelevant to it can be
+   *   skipped.
    */
   observe(tier: Tier, signal?: AbortSignal, proving?: Cause): Promise<P>;
-  /** Carries out a read-only or ruled HTTP call; the endpoint comes from the inventory. */
+  /** Sends an HTTP call that is read-only or that policy has allowed. The endpoint comes from the inventory. */
   http(call: Extract<Call, { kind: 'http' }>, signal?: AbortSignal): Promise<HttpAnswer>;
   close(): Promise<void>;
 }
 
-/** `status` null: nothing answered, `failure` says why (`connect ECONNREFUSED`, `no answer within 900 ms`). */
+/**
+ * The result of an HTTP call. If there was no response, `status` is `null` and `failure` gives the reason, such as
+ * `connect ECONNREFUSED` or `no answer within 900 ms`.
+ */
 export interface HttpAnswer {
   readonly status: number | null;
   readonly body: string;
   readonly failure?: string;
-  /** Set when for certain nobody got it: every connection was refused. */
+  /** Set if the request was certainly not delivered, because every connection was refused. */
   readonly sent?: false;
-  /** Which member answered. */
+  /** The member that responded. */
   readonly node: string | null;
 }
 
 export interface Invariant<P> {
   readonly name: string;
   readonly title: string;
-  /** `evidence`: shown and given to the reasoner, but files no ticket until it stayed quiet on a loaded, healthy lab. */
+  /**
+   * With `files`, a violation opens a ticket. With `evidence`, it is only shown and passed to the reasoner. Use
+   * `evidence` until the check has raised no false alarms on a healthy lab under load.
+   */
   readonly use: 'files' | 'evidence';
-  /** Only what somebody orders can break it: no repair of anything else did. */
+  /** Set if only a configuration change can fail this check, so an unrelated repair is never blamed. */
   readonly ordered?: true;
   /**
    * Medic can do without this check. If its source has never worked, that is a coverage gap. A check without this flag is a core check,
@@ -188,7 +216,7 @@ export interface CauseClass<P> {
   isGone(picture: P, target: Target): Judged;
 }
 
-/** A verdict with its reason, one line. */
+/** A verdict with a one-line reason. */
 export interface Judged {
   readonly verdict: Verdict;
   readonly reason: string;
@@ -196,61 +224,70 @@ export interface Judged {
 
 export interface Action<P> {
   readonly name: string;
-  /** `start the store tikv-2` */
+  /** Describes the action, for example `start the store tikv-2`. */
   describe(target: Target): string;
-  /** Classes of causes it cures. */
+  /** The cause classes that the action repairs. */
   readonly cures: readonly string[];
-  /** `yes`: it may run. Looked at when judging and again right before running. */
+  /** Returns `yes` if the action may run. Checked during the policy decision and again just before running. */
   precondition(picture: P, target: Target): Judged;
   /**
-   * Why a person has to decide this time, whatever policy pre-approves; `null`: nothing speaks for that. Absent: never.
+   * Returns a reason to require approval this time even if policy pre-approves the action, or `null` if there is none.
+   * If omitted, pre-approval always applies.
    *
-   * @param runs - how often Medic did it to this target lately
+   * @param runs - Number of times Medic recently ran the action on this target.
    */
   askFirst?(picture: P, target: Target, runs: number): string | null;
-  /** The picture is there for what the call has to name: ids, old values. The precondition says whether it may run. */
+  /**
+   * Builds the call. The cluster state only supplies values for it, such as IDs and previous settings. The precondition
+   * decides whether it may run.
+   */
   call(target: Target, picture: P): Call;
   inverse(picture: P, target: Target): Inverse;
-  /** Is its effect there? Decides what an interrupted act did. */
+  /** Checks whether the action has taken effect. Used to determine the outcome of an interrupted action. */
   isDone(picture: P, target: Target): Judged;
   readonly timeoutMs: number;
-  /** Set when it adds, moves or restarts capacity. */
+  /** Set if the action adds, moves or restarts capacity. */
   readonly capacity?: Capacity;
-  /** Set on a step of a playbook. */
+  /** Set if the action is a playbook step. */
   readonly ofPlaybook?: PlaybookStep<P>;
 }
 
-/** What a step of a playbook has beside other actions. */
+/** The extra properties that a playbook step has compared with other actions. */
 export interface PlaybookStep<P> {
-  /** Hash of all that the playbook runs: policy approves just that. */
+  /** Hash of everything that the playbook runs. Policy approves exactly that content. */
   readonly sha256: string;
-  /** No picture shows its effect: how the command ended tells. */
+  /** True if the effect is not visible in the cluster state, so the command's exit status decides the outcome. */
   readonly endTells: boolean;
-  /** It only asks, and is no act. */
+  /** True if the step is a read-only check rather than an action. */
   readonly isCheck: boolean;
-  /** What it would change, without changing it. */
+  /** Builds a dry-run call that shows what the step would change. */
   preview?(target: Target, picture: P): Call;
 }
 
-/** A plan for causes, as a file of the installation has it. */
+/** A repair plan for certain causes, defined in a file of the installation. */
 export interface Playbook extends Omit<Cure, 'steps'> {
   readonly name: string;
-  /** Classes of causes. */
+  /** The cause classes that the playbook repairs. */
   readonly cures: readonly string[];
   readonly steps: number;
   readonly sha256: string;
-  /** It comes with Medic, and is used where the catalogue has no cure. One of the people's own goes first. */
+  /**
+   * True for a built-in playbook, which is used if the catalogue has no repair. A user's own playbook takes precedence.
+   */
   readonly isShipped: boolean;
 }
 
-/** How the rules reasoner recognises one kind of trouble. Rules are data and pure functions; the engine is generic. */
+/**
+ * A rule by which the rules reasoner recognises one kind of problem. Rules are data and pure functions, and the engine
+ * is generic.
+ */
 export interface DiagnosisRule<P> {
   readonly name: string;
-  /** The target it would explain, or `null` when the violations are not its business. */
+  /** Returns the target that the rule would explain, or `null` if the rule does not apply to these violations. */
   matches(violations: readonly Violation[]): Target | null;
   /**
-   * Everything that could explain it, the likeliest first; each one can be refuted by its looks. The picture is there
-   * for names and ids that the looks need, not for judging.
+   * Lists all candidate causes, most likely first. Each can be refuted by its queries. The cluster state only supplies
+   * names and IDs for the queries, and must not be used to assess the causes.
    */
   suspects(target: Target, picture: P): readonly Suspect<P>[];
 }
@@ -258,27 +295,27 @@ export interface DiagnosisRule<P> {
 export interface Suspect<P> {
   readonly cause: Cause;
   readonly claim: string;
-  /** Looks that could support or refute it; shared looks are asked once. */
+  /** Queries that could support or refute the cause. A query shared by several causes runs once. */
   readonly looks: readonly Call[];
   assess(facts: Facts<P>): Assessment;
-  /** The cure, when it turns out to be this; absent: a person has to decide. */
+  /** The repair to apply if this cause is confirmed. If omitted, a person has to decide. */
   readonly cure?: Cure;
-  /** Somebody needs it as it is for now, so that no playbook ends it either. */
+  /** True if the current state is needed for now, so that no playbook changes it either. */
   readonly isNeeded?: boolean;
-  /** How the ticket ends when it turns out to be this and nothing is to be repaired. */
+  /** The way the ticket ends if this cause is confirmed and needs no repair. */
   readonly ending?: Ending;
 }
 
 export interface Ending {
   readonly conclusion: Conclusion;
-  /** Of `expected`: what the picture must be recognised to show. */
+  /** For the conclusion `expected`, the expected condition that the cluster state must show. */
   readonly expectation?: ExpectationKind;
   readonly why: string;
 }
 
 export interface Cure {
   readonly title: string;
-  /** What the suspect's looks would have had to say for it to be something else. */
+  /** The query results that would have refuted this cause. */
   readonly wouldHaveRefuted: string;
   readonly effect: string;
   readonly risk: string;
@@ -287,28 +324,34 @@ export interface Cure {
 
 export interface Assessment {
   readonly status: HypothesisStatus;
-  /** 0 to 1 */
+  /** A value from 0 to 1. */
   readonly confidence: number;
   readonly for: readonly EvidenceId[];
   readonly against: readonly EvidenceId[];
   readonly because: string;
-  /** Set when time alone will tell (a first heartbeat that is not due yet): look again instead of giving up. */
+  /**
+   * Set if only waiting can decide, for example when a first heartbeat is not due yet. The reasoner then checks again
+   * instead of giving up.
+   */
   readonly tooEarly?: boolean;
-  /** Its symptom comes and goes: it may stay away for so long and be back, so that a calm moment proves nothing. */
+  /**
+   * Set if the symptom is intermittent. It may disappear for this long and return, so a brief healthy period proves
+   * nothing.
+   */
   readonly returnsWithinMs?: number;
   /**
-   * Set on an open one that these signals cannot decide: which look or access would. When nothing is supported, the
-   * escalation names every such suspect and what decides.
+   * The query or access that would decide an open hypothesis that the available signals cannot. If no cause is
+   * supported, the escalation lists every such candidate with this text.
    */
   readonly decidedBy?: string;
 }
 
-/** What a suspect may judge by. */
+/** The facts available for assessing a candidate cause. */
 export interface Facts<P> {
   readonly picture: P;
-  /** The evidence id of that picture. */
+  /** Evidence ID of that cluster state. */
   readonly pictureId: EvidenceId;
-  /** The latest answer to a call of this ticket, with its whole body; `null` when it was not asked yet. */
+  /** Returns this ticket's latest response to a call, with its full body, or `null` if the call has not been made. */
   answer(call: Call): Answer | null;
 }
 

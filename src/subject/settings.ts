@@ -1,4 +1,4 @@
-/** What every subject of medic.yaml says; the rest is its type's own part. */
+/** Settings common to all subjects in medic.yaml. Each type adds its own. */
 export interface SubjectSettings {
   readonly name: string;
   readonly type: string;
@@ -6,54 +6,61 @@ export interface SubjectSettings {
   readonly source?: SourceSettings;
 }
 
-/** Where the code of a service is, and how a revision of it comes to run. */
+/** The location of a service's source code and the way its revisions are deployed. */
 export interface SourceSettings {
-  /** A git repository on the machine of Medic: with its files, a worktree or a bare one. */
+  /** Path of a git repository on Medic's machine. It may be a normal checkout, a worktree or a bare repository. */
   readonly repository: string;
-  /** Where this service lies in it; absent: all of it is this service's. */
+  /** The service's folder within the repository. If omitted, the whole repository belongs to the service. */
   readonly within?: string;
   /**
-   * Prints what runs, by hash, tag or branch: once, or for each node. It changes nothing. Absent: the repository is rolled out by itself, so
-   * that its newest commit to this service is what runs.
+   * A read-only command that prints the running hash, tag or branch, either once or per node. If omitted, the
+   * repository is assumed to deploy automatically, so the service's latest commit is the running revision.
    */
   readonly running?: string;
-  /** Deploys `{{revision}}`. Absent: Medic rolls nothing back. */
+  /** A command that deploys `{{revision}}`. If omitted, Medic does not roll back deploys. */
   readonly deploy?: string;
-  /** The host on which both run, of those of the subject; absent: the machine of Medic. */
+  /** The subject's host on which `running` and `deploy` are run. If omitted, they run on Medic's machine. */
   readonly on?: string;
-  /** Files and folders, from `within` on. */
+  /** Configuration files and folders, relative to `within`. */
   readonly configuration: readonly string[];
   readonly schema: readonly string[];
-  /** Tells by its exit whether a copy of the repository, in which it is started, is good. Absent: patches are not tested. */
+  /**
+   * A test command that runs in a copy of the repository and exits with 0 on success. If omitted, patches are not
+   * tested.
+   */
   readonly test?: string;
 }
 
-/** A host of medic.yaml. */
+/** A host entry in medic.yaml. */
 export interface HostSettings {
   readonly name: string;
-  /** As the members of the service are addressed, without a port. */
+  /** The address by which the service's members know this host, without a port. */
   readonly address: string;
   readonly transport: 'none' | 'local' | 'ssh';
-  /** What the user's own configuration of `ssh` does not say. */
+  /** SSH settings that the user's own SSH configuration does not provide. */
   readonly ssh?: SshSettings;
-  /** Units of its service manager, like `tikv-20160`, or containers. */
+  /** Names of service manager units, such as `tikv-20160`, or of containers. */
   readonly services: readonly string[];
-  /** They are started by `sudo -n`, for a user that is not root. */
+  /** Whether the services are started with `sudo -n`, for a non-root user. */
   readonly sudo: boolean;
-  /** Whose service manager runs the units; absent: that of the system. */
+  /**
+   * The systemd instance that runs the units.
+   *
+   * @default 'system'
+   */
   readonly systemd?: 'system' | 'user';
-  /** The services are containers of this engine. */
+  /** The container engine, if the services are containers. */
   readonly containers?: 'docker' | 'podman';
 }
 
-/** How `ssh` gets to a host, where its own configuration does not say. */
+/** SSH connection settings for a host that supplement the user's SSH configuration. */
 export interface SshSettings {
-  /** When it is not the one by which members are addressed. */
+  /** The SSH address, if it differs from the address that members use. */
   readonly address?: string;
   readonly port?: number;
   readonly user?: string;
-  /** The file of a private key. */
+  /** Path of a private key file. */
   readonly identity?: string;
-  /** A configuration of `ssh` in place of the user's own. */
+  /** Path of an SSH configuration file to use instead of the user's own. */
   readonly config?: string;
 }

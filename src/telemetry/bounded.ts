@@ -1,9 +1,9 @@
-/** What stands for values beyond the bound. */
+/** Label value used for all values beyond the limit. */
 export const OTHER = 'other';
 
 /**
- * Keeps a label from growing without end, as each value of it costs memory here and in Prometheus: the first `max`
- * different values pass, later ones become `other`. Those of `known` pass beside them.
+ * Limits a label's cardinality, because each value costs memory here and in Prometheus. The first `max` distinct values
+ * are kept and later ones become `other`. Values in `known` are always kept and do not count towards the limit.
  */
 export function bounded(max: number, known: ReadonlySet<string> = new Set()): (value: string) => string {
   const seen = new Set<string>();

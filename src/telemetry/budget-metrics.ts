@@ -5,15 +5,20 @@ import { inTime } from './in-time.js';
 
 export interface BudgetMetricsOptions {
   readonly registry: Registry;
-  /** Asked once for each scrape. If it fails or takes too long, all of them are absent: unknown is not zero. */
+  /** Called once per scrape. If it fails or times out, the budget metrics are omitted rather than reported as zero. */
   readonly read: () => Promise<BudgetView>;
-  /** Default 2000. */
+  /**
+   * Timeout for `read`.
+   *
+   * @default 2000
+   */
   readonly withinMs?: number;
 }
 
 /**
- * Money of the present month, and what became of calls. The numbers are the ledger's, so every worker of an instance
- * shows the same: take their `max`, never their `sum`. Agents and tickets are no labels; `medic budget` has them.
+ * Registers metrics for the current month's spending and the outcomes of paid calls. The values come from the ledger,
+ * so every worker of an instance reports the same ones. Aggregate them with `max`, never `sum`. There are no agent or
+ * ticket labels; use `medic budget` for that breakdown.
  */
 export function registerBudgetMetrics({ registry, read, withinMs = 2_000 }: BudgetMetricsOptions): void {
   const view = shared(() => inTime(read, withinMs).catch(() => null));
@@ -68,7 +73,7 @@ const callsOf = ({ counts: { granted, lost, found, overruns } }: BudgetView): Va
   overrun: overruns,
 });
 
-/** All metrics of one scrape are collected at once and share one answer. */
+/** Shares one in-flight request among the metrics of a scrape, which are collected concurrently. */
 function shared<T>(ask: () => Promise<T>): () => Promise<T> {
   let running: Promise<T> | null = null;
   return () => {

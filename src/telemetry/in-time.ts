@@ -1,4 +1,4 @@
-/** A scrape must end even if what it asks hangs: `null` when the work takes longer. */
+/** Returns `null` if the work exceeds the timeout, so that a scrape finishes even when a dependency hangs. */
 export async function inTime<T>(work: () => Promise<T>, ms: number): Promise<T | null> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<null>((resolve) => {

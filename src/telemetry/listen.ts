@@ -2,18 +2,17 @@ import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { MedicError } from '../domain/errors.js';
 
-/** A server that takes connections. */
+/** A server that is accepting connections. */
 export interface Listening {
   readonly port: number;
-  /** Ends open connections, too. */
+  /** Stops the server and closes its open connections. */
   close(): Promise<void>;
 }
 
 /**
- * Lets a server listen.
+ * Starts listening. Port 0 selects any free port, and `words` describes the address in the error message.
  *
- * @param place - `port` 0 takes any free one; `words` name the place in the error
- * @throws MedicError `MEDIC_PORT_TAKEN`
+ * @throws MedicError `MEDIC_PORT_TAKEN` if the port is in use.
  */
 export async function listen(
   server: Server,

@@ -3,7 +3,10 @@ import { escapeControls } from '../domain/text/plain-text.js';
 /** One log record as pino writes it. */
 export type LogRecord = Readonly<Record<string, unknown>>;
 
-/** A record for a person at a terminal: `03:04:05.000 WARN  worker  message  ticket=tikv/1`, a stack below it. */
+/**
+ * Formats a record for a terminal, for example `03:04:05.000 WARN worker message ticket=tikv/1`. Any stack trace
+ * follows below.
+ */
 export function forTerminal({ time, level, name, pid: _pid, msg, err, ...rest }: LogRecord): string {
   const clock = String(time).slice(11, 23);
   const fields = Object.entries(rest).map(([key, value]) => `${key}=${shown(value)}`);

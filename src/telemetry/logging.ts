@@ -8,7 +8,7 @@ import { forTerminal } from './log-line.js';
 export const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] as const;
 export type LogLevel = (typeof LOG_LEVELS)[number];
 
-/** `process.stderr`, or whatever takes its place. */
+/** `process.stderr` or a substitute for it. */
 export interface LogStream {
   write(text: string): unknown;
   on?(event: 'error', listener: () => void): unknown;
@@ -16,29 +16,36 @@ export interface LogStream {
 }
 
 export interface LogOptions {
-  /** Which process speaks: `worker`, `lab`. */
+  /** Name of the logging process, such as `worker` or `lab`. */
   readonly name: string;
-  /** The least level that is written; see `logLevel`. */
+  /** Minimum level that is written. See `logLevel`. */
   readonly level: LogLevel;
-  /** Standard output belongs to the data of the verbs, so this is `process.stderr`. */
+  /** Normally `process.stderr`, because standard output is reserved for command output. */
   readonly stream: LogStream;
-  /** Values to be masked wherever they turn up; see `ownSecrets`. */
+  /** Values to redact wherever they appear. See `ownSecrets`. */
   readonly known: readonly string[];
 }
 
-/** The log of one process: JSON lines with ISO times, or plain lines on a terminal. Secrets are masked in both. */
+/**
+ * Creates a process's logger. It writes JSON lines with ISO timestamps, or plain lines on a terminal. Secrets are
+ * redacted in both formats.
+ */
 export function createLog({ name, level, stream, known }: LogOptions): Logger {
   const write = (line: string) => {
     const record = withoutSecrets(JSON.parse(line) as LogRecord, { known });
     stream.write(stream.isTTY ? forTerminal(record) : `${JSON.stringify(record)}\n`);
   };
-  // A full disk costs lines of the log, and not the process.
+  // A full disk should lose log lines, not crash the process.
   stream.on?.('error', () => undefined);
   const formatters = { level: (label: string) => ({ level: label }) };
   return pino({ level, base: { name, pid: process.pid }, timestamp: stdTimeFunctions.isoTime, formatters }, { write });
 }
 
-/** The level that `MEDIC_LOG` asks for; `info` when it is not set. Throws `MEDIC_CONFIG_INVALID`. */
+/**
+ * Returns the log level from `MEDIC_LOG`, or `info` if it is not set.
+ *
+ * @throws `MEDIC_CONFIG_INVALID` if the level is unknown.
+ */
 export function logLevel(env: Readonly<Record<string, string | undefined>>): LogLevel {
   const asked = env.MEDIC_LOG || 'info';
   const level = LOG_LEVELS.find((known) => known === asked);

@@ -6,41 +6,54 @@ import { OPEN_PHASES } from '../domain/ticket/phases.js';
 import { bounded } from './bounded.js';
 import { inTime } from './in-time.js';
 
-/** How many open tickets are in each phase; a phase that is left out has none. */
+/** Number of open tickets in each phase. An omitted phase has none. */
 export type TicketCounts = Readonly<Partial<Record<Phase, number>>>;
 
 export interface MetricsOptions {
   readonly clock: { now(): number };
-  /** Asked at each scrape. If it fails or takes too long, `medic_tickets` is absent: unknown is not zero. */
+  /** Called on each scrape. If it fails or times out, `medic_tickets` is omitted rather than reported as zero. */
   readonly ticketCounts: () => Promise<TicketCounts>;
-  /** Default 2000. */
+  /**
+   * Timeout for `ticketCounts`.
+   *
+   * @default 2000
+   */
   readonly ticketCountsWithinMs?: number;
-  /** Asked at each scrape: is this machine too busy for the time table? */
+  /** Checks whether this machine is too busy for the timing profile. Called on each scrape. */
   readonly isTooBusy?: () => boolean;
 }
 
-/** What Medic counts about itself. Told by activities and sinks, never by workflow code, which is replayed. */
+/** Medic's metrics about itself. Only activities and sinks record them, never workflow code, which gets replayed. */
 export interface Metrics {
   readonly registry: Registry;
-  /** These subjects are to be observed from now on: one that never is shows by its age, and none is counted as `other`. */
+  /**
+   * Registers the subjects to be monitored. A subject that is never sampled then shows a growing observation age, and
+   * none of them is labelled `other`.
+   */
   watches(subjects: Iterable<string>): void;
   ticketMoved(move: { readonly subject: string; readonly to: Phase }): void;
   ruled(kind: RulingKind): void;
   looked(): void;
   acted(outcome: ActResult): void;
-  /** A model gave no thought: the API refuses the request, the call failed, or the model declined to answer. */
+  /**
+   * Records a model call that gave no result because the API rejected the request, the call failed, or the model
+   * declined to answer.
+   */
   modelFailed(failure: { readonly model: string; readonly kind: 'final' | 'retry' | 'refusal' }): void;
-  /** From the beginning of the trouble to the ticket, to the end of the act, to the proof. */
+  /** Records the time from the start of a problem to its ticket, the end of the repair action, or verification. */
   took(step: { readonly subject: string; readonly what: 'detect' | 'repair' | 'prove'; readonly ms: number }): void;
-  /** The subject was sampled at this time; older times than the last are ignored. */
+  /** Records a sample of the subject. A timestamp older than the latest one is ignored. */
   observed(sample: { readonly subject: string; readonly at: Instant; readonly unknown?: readonly string[] }): void;
-  /** When the subject was sampled last, or announced, if it never was; `null`: neither. */
+  /**
+   * Returns the time of the subject's last sample, or of its registration if it was never sampled. Returns `null` for
+   * an unknown subject.
+   */
   lastObserved(subject: string): Instant | null;
-  /** A watch of the subject began here, or ended. */
+  /** Records that this worker started or stopped monitoring the subject. */
   watching(subject: string, isWatched: boolean): void;
-  /** Subjects that no worker watches, as far as this one knows. */
+  /** Sets the subjects that no worker is monitoring, as far as this worker knows. */
   unwatched(subjects: readonly string[]): void;
-  /** The patrol reported to the desk. */
+  /** Records a report from a monitor to its dispatcher. */
   reported(): void;
 }
 
@@ -48,14 +61,14 @@ export type ActResult = 'ok' | 'failed' | 'refused' | 'unknown';
 
 const FAILURES = { final: 'refused', retry: 'failed', refusal: 'declined' } as const;
 
-/** More subjects than this that nobody announced are counted together as `other`. */
+/** Maximum number of unregistered subjects with their own label value. The rest are counted as `other`. */
 const MAX_SUBJECTS = 50;
-/** As many models. */
+/** Maximum number of models with their own label value. */
 const MAX_MODELS = 20;
-/** 0.5 s to about 70 min. */
+/** Histogram buckets from 0.5 s to about 70 min. */
 const BUCKETS = exponentialBuckets(0.5, 2, 14);
 
-/** Metrics in a registry of their own, so that several instances in one process do not mix. */
+/** Creates the metrics in their own registry, so that several instances in one process stay separate. */
 export function createMetrics({
   clock,
   ticketCounts,
@@ -171,7 +184,7 @@ export function createMetrics({
   };
 }
 
-/** Computed when scraped, so it rises while nobody observes: a stuck patrol shows. */
+/** Registers the observation age gauge. It is computed at scrape time, so it keeps rising when a monitor is stuck. */
 function observationAge({ clock, registry }: { clock: MetricsOptions['clock']; registry: Registry }) {
   const lastMs = new Map<string, number>();
   new Gauge({
@@ -187,7 +200,10 @@ function observationAge({ clock, registry }: { clock: MetricsOptions['clock']; r
   return { lastMs, note };
 }
 
-/** A patrol that looks and sees nothing: what a sample could not judge is 1 until one can. */
+/**
+ * Registers a gauge that reveals a monitor that is running but getting no data. It is 1 for a check until a sample can
+ * evaluate that check.
+ */
 function unknownChecks(registry: Registry) {
   const gauge = new Gauge({
     name: 'medic_check_unknown',

@@ -1,37 +1,43 @@
 import type { BufferedMetricUpdate } from '@temporalio/worker';
 import { Counter, exponentialBuckets, Gauge, Histogram, type Registry } from 'prom-client';
 
-/** Where the SDK leaves its metric updates: a `MetricsBuffer` that was given to `Runtime.install`. */
+/** Source of the SDK's metric updates, which is the `MetricsBuffer` passed to `Runtime.install`. */
 export interface SdkMetricsSource {
   retrieveUpdates(): Iterable<BufferedMetricUpdate>;
 }
 
-/** Options for the `MetricsBuffer`: seconds as Prometheus wants them; a full buffer drops what comes. */
+/**
+ * Options for the `MetricsBuffer`. Durations are in seconds, as Prometheus expects. A full buffer drops new updates.
+ */
 export const SDK_METRICS_BUFFER = { useSecondsForDurations: true, maxBufferSize: 50_000 } as const;
 
-/** The SDK's attributes that become labels. Others are dropped, as anybody's code can put ids there. */
+/** SDK attributes that become labels. Others are dropped, because any code can put IDs in them. */
 const LABELS = [
   ...['service_name', 'namespace', 'task_queue', 'worker_type', 'poller_type', 'workflow_type', 'activity_type'],
   ...['operation', 'status_code', 'failure_reason', 'eager', 'resource_type', 'attempt_type'],
 ] as const;
 type Label = (typeof LABELS)[number];
 
-/** 1 ms to about 65 s. */
+/** Histogram buckets from 1 ms to about 65 s. */
 const DURATIONS = exponentialBuckets(0.001, 2, 17);
 const SIZES = exponentialBuckets(1, 4, 12);
 
 export interface SdkMetricsOptions {
   readonly source: SdkMetricsSource;
   readonly registry: Registry;
-  /** Default 1000. */
+  /**
+   * Interval at which the buffer is drained.
+   *
+   * @default 1000
+   */
   readonly everyMs?: number;
 }
 
 /**
- * Moves the Temporal SDK's metrics into our registry, so that one endpoint has all. Names stay as the SDK has them
- * (`temporal_request`); durations get the suffix `_seconds`.
+ * Copies the Temporal SDK's metrics into Medic's registry, so that one endpoint serves everything. Names are unchanged
+ * (`temporal_request`), except that durations get the suffix `_seconds`.
  *
- * @returns takes over what is left and ends it
+ * @returns A function that drains the remaining updates and stops copying.
  */
 export function pumpSdkMetrics({ source, registry, everyMs = 1_000 }: SdkMetricsOptions): () => void {
   const record = recorder(registry);
@@ -46,7 +52,9 @@ export function pumpSdkMetrics({ source, registry, everyMs = 1_000 }: SdkMetrics
   };
 }
 
-/** Workflow tasks that failed in this process so far. A workflow whose task fails again and again stands still. */
+/**
+ * Returns the number of workflow tasks that have failed in this process. A workflow whose task keeps failing is stuck.
+ */
 export async function failedWorkflowTasks(registry: Registry): Promise<number> {
   const counter = registry.getSingleMetric('temporal_workflow_task_execution_failed');
   const { values = [] } = counter ? await counter.get() : {};
@@ -75,7 +83,7 @@ function labelsOf(attributes: BufferedMetricUpdate['attributes']): Partial<Recor
 function createSeries(metric: BufferedMetricUpdate['metric'], registry: Registry): Series {
   const inSeconds = metric.unit === 's';
   const name = metric.name.replace(/[^\w:]/g, '_') + (inSeconds ? '_seconds' : '');
-  // Workflow code can make metrics of any name; one of ours stays ours.
+  // Workflow code can create metrics with any name, but must not overwrite one of Medic's.
   if (registry.getSingleMetric(name)) return () => undefined;
   const options = { name, help: metric.description || metric.name, labelNames: LABELS, registers: [registry] };
   switch (metric.kind) {

@@ -5,24 +5,24 @@ import type { Instant } from '../domain/ids.js';
 import type { Coverage } from '../domain/monitor/unknown-checks.js';
 import { type Listening, listen } from './listen.js';
 
-/** `failing` with a reason for a person: what is wrong with this process, not with a subject. */
+/** Health of this process, not of a subject. `failing` includes a human-readable reason. */
 export type Health = WellWorker | { readonly status: 'failing'; readonly reason: string };
 
 export interface WellWorker {
   readonly status: 'ok';
-  /** Why what may only be late is not judged; absent: everything is. */
+  /** The reason checks that could fail merely from slowness are being skipped. Omitted if all checks are evaluated. */
   readonly busy?: string;
-  /** When each subject was looked at last; `null`: not yet. */
+  /** Time of each subject's last observation, or `null` if there has been none. */
   readonly watched?: Readonly<Record<string, Instant | null>>;
-  /** What the last sample could not see, for each subject that this worker watches. */
+  /** The readings missing from the last sample, for each subject that this worker monitors. */
   readonly coverage?: Readonly<Record<string, Coverage>>;
 }
 
 export interface TelemetryServerOptions {
   readonly registry: Registry;
-  /** 0 takes any free port. */
+  /** 0 selects any free port. */
   readonly port: number;
-  /** Default: loopback, as numbers tell a stranger where it hurts. */
+  /** Defaults to loopback, because the metrics would reveal weak points to outsiders. */
   readonly host?: string;
   readonly health: () => Health | Promise<Health>;
 }
@@ -33,8 +33,9 @@ export interface TelemetryServer extends Listening {
 }
 
 /**
- * Serves `/metrics` for Prometheus and `/healthz` (200 or 503). Throws
- * `MEDIC_PORT_TAKEN`.
+ * Serves `/metrics` for Prometheus and `/healthz` (200 or 503).
+ *
+ * @throws `MEDIC_PORT_TAKEN` if the port is in use.
  */
 export async function startTelemetryServer(options: TelemetryServerOptions): Promise<TelemetryServer> {
   const server = createServer((request, response) => {

@@ -3,18 +3,19 @@ import type { MetricsBuffer, RuntimeOptions } from '@temporalio/worker';
 import type { Logger } from 'pino';
 
 /**
- * Options for `Runtime.install`, once per process and before the first connection: everything that workflows,
- * activities and Temporal's Core log goes through our log, and their metrics into `buffer` (see `pumpSdkMetrics`).
+ * Returns the options for `Runtime.install`, which must be called once per process, before the first connection. Logs
+ * from workflows, activities and Temporal Core go to Medic's logger, and their metrics go to `buffer` (see
+ * `pumpSdkMetrics`).
  */
 export function temporalTelemetry({ log, buffer }: { log: Logger; buffer: MetricsBuffer }): RuntimeOptions {
   return {
     logger: temporalLogger(log),
-    // Without `forward`, Core would print coloured text to the console by itself.
+    // Without `forward`, Core would print coloured text directly to the console.
     telemetryOptions: { logging: { filter: { core: 'WARN', other: 'ERROR' }, forward: {} }, metrics: { buffer } },
   };
 }
 
-/** Temporal's logger interface on top of our log; its errors are written with their stacks. */
+/** Adapts Medic's logger to Temporal's logger interface. Errors are logged with their stack traces. */
 export function temporalLogger(log: Logger): TemporalLogger {
   const write = (level: LogLevel, message: string, meta?: LogMetadata) => {
     const { error, ...rest } = meta ?? {};

@@ -10,7 +10,7 @@ export const ALERTMANAGER = 'alertmanager';
 
 const READS = /^\/api\/v2\/(alerts|alerts\/groups|silences|status|receivers)$/;
 
-/** What fires now, and what somebody has silenced. */
+/** Query for the alerts that are currently firing, including silenced ones. */
 export const askAlerts: HttpCall = {
   kind: 'http',
   api: ALERTMANAGER,
@@ -18,7 +18,10 @@ export const askAlerts: HttpCall = {
   path: '/api/v2/alerts?inhibited=false',
 };
 
-/** An Alertmanager, whose alerts of others are evidence. That it sends alerts to Medic is another thing. */
+/**
+ * Creates a tool that reads the team's alerts from Alertmanager as evidence. This is separate from Alertmanager sending
+ * alerts to Medic.
+ */
 export const createAlertmanager = (settings: WebTool, env: NodeJS.ProcessEnv): Tool => ({
   name: ALERTMANAGER,
   endpoint: new URL(settings.url).host,
@@ -52,7 +55,7 @@ export const createAlertmanager = (settings: WebTool, env: NodeJS.ProcessEnv): T
 
 const SHOWN = 4;
 
-/** One alert of the team. */
+/** One of the team's alerts. */
 export interface TeamAlert {
   readonly labels: Readonly<Record<string, string>>;
   readonly summary: string;
@@ -69,7 +72,7 @@ const Alerts = z.array(
   }),
 );
 
-/** The alerts of an answer to {@link askAlerts}; `null`: it is none. */
+/** Parses a response to {@link askAlerts}. Returns `null` if the body is not such a response. */
 export function alertsIn(body: string): readonly TeamAlert[] | null {
   try {
     return Alerts.parse(JSON.parse(body)).map(({ labels, annotations, startsAt, status }) => ({

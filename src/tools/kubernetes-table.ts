@@ -8,7 +8,10 @@ const Table = z.object({
   rows: z.array(z.object({ cells: z.array(z.unknown()) })).nullish(),
 });
 
-/** What an API server printed, in columns as `kubectl get --output wide` has them; `null`: it printed no table. */
+/**
+ * Formats an API server response in columns, like `kubectl get --output wide`. Returns `null` if the response is not a
+ * table.
+ */
 export function tableIn(body: string): readonly string[] | null {
   const { data } = Table.safeParse(jsonOf(body));
   if (!data) return null;
@@ -25,7 +28,10 @@ export function tableIn(body: string): readonly string[] | null {
 
 const SHOWN = 4;
 
-/** `5 pods: basic-tikv-2 0/1 CrashLoopBackOff 12 · ...`, those that stand first; `heads` is no row. */
+/**
+ * Summarises the first rows, for example `5 pods: basic-tikv-2 0/1 CrashLoopBackOff 12 · ...`. The header line is not
+ * counted.
+ */
 export function tellRows([, ...rows]: readonly string[], noun: string): string {
   if (rows.length === 0) return `no ${noun}`;
   const told = rows.slice(0, SHOWN).map((row) => row.split(/ {2,}/).slice(0, SHOWN).join(' '));

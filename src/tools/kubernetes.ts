@@ -12,7 +12,7 @@ type Env = Readonly<Record<string, string | undefined>>;
 
 export const KUBERNETES = 'kubernetes';
 
-/** Nothing that holds secrets, and no way through to a pod. */
+/** Core resources that may be read. Excludes anything that holds secrets or gives access to a pod. */
 const CORE = 'pods|events|services|endpoints|nodes|persistentvolumes|persistentvolumeclaims';
 const GROUPS =
   'apps|batch|policy|storage\\.k8s\\.io|metrics\\.k8s\\.io|discovery\\.k8s\\.io|pingcap\\.com|core\\.pingcap\\.com';
@@ -23,11 +23,14 @@ const READS = [
   /^\/api\/v1\/namespaces\/[^/]+\/pods\/[^/]+\/log$/,
 ];
 
-/** A server prints what it has as `kubectl` shows it, which is short and has no environment of a pod in it. */
+/** Requests the table format that `kubectl` shows, which is short and omits pod environment variables. */
 const AS_TABLE = 'application/json;as=Table;v=v1;g=meta.k8s.io';
 const OF_POD = '/var/run/secrets/kubernetes.io/serviceaccount';
 
-/** What a Kubernetes tells of the pods of a service. It is only read, whatever the account may do. */
+/**
+ * Creates a tool that reads information about a service's pods from Kubernetes. It is read-only, whatever the account's
+ * permissions.
+ */
 export function createKubernetes(settings: KubernetesConfig, env: Env): Tool {
   const { namespace, operator, see } = settings;
   const server = serverOf(settings, env);
@@ -63,7 +66,10 @@ export function createKubernetes(settings: KubernetesConfig, env: Env): Tool {
 
 const groupOf = (resource: string): string => (resource === 'tidbclusters' ? 'pingcap.com' : 'core.pingcap.com');
 
-/** By medic.yaml; else as each pod is told where its API server is, and who it is. */
+/**
+ * Returns the API server settings from medic.yaml, or else the in-cluster address and service account that every pod
+ * gets.
+ */
 function serverOf({ url, token, tls }: KubernetesConfig, env: Env): WebTool {
   if (url) return { url, token, tls };
   const { KUBERNETES_SERVICE_HOST: host = 'kubernetes.default.svc', KUBERNETES_SERVICE_PORT: port = '443' } = env;
@@ -80,11 +86,11 @@ const ends = ({ path }: HttpCall): CommandClass =>
 
 const isLog = (path: string): boolean => /\/log(\?|$)/.test(path);
 
-/** `pods` of a path, as one of them is called. */
+/** Returns the singular name of a path's resource, such as `pod` for `pods`. */
 const nounOf = (path: string): string =>
   partsOf(path).resource === 'events' ? 'event' : partsOf(path).resource.replace(/s$/, '');
 
-/** In columns, where the server printed a table. */
+/** Formats the response in columns if the server returned a table. */
 function readable(answer: HttpAnswer): HttpAnswer {
   const table = answer.status === 200 ? tableIn(answer.body) : null;
   return table ? { ...answer, body: table.join('\n') } : answer;
@@ -97,7 +103,7 @@ interface Parts {
   readonly name?: string;
 }
 
-/** `/apis/GROUP/VERSION/namespaces/NAMESPACE/RESOURCE/NAME`; the group of the oldest resources has no name. */
+/** Parses `/apis/GROUP/VERSION/namespaces/NAMESPACE/RESOURCE/NAME`. Core resources have no group name. */
 function partsOf(path: string): Parts {
   const [root, ...rest] = path.replace(/\?.*/s, '').split('/').slice(1);
   const group = root === 'apis' ? rest.shift() : undefined;
@@ -106,7 +112,7 @@ function partsOf(path: string): Parts {
   return { group, namespace: second, resource: inside[0] ?? '', name: inside[1] };
 }
 
-/** What a person types to see the same. */
+/** Returns the equivalent `kubectl` command. */
 function typed(path: string): string {
   const { group, namespace, resource, name } = partsOf(path);
   const where = namespace ? ` --namespace ${namespace}` : '';

@@ -16,7 +16,7 @@ export const LOKI = 'loki';
 const READS = /^\/loki\/api\/v1\/(query|query_range|labels|label\/[^/]+\/values|series|index\/stats)$/;
 const LABELS = '/loki/api/v1/labels';
 
-/** A Loki: logs of the last hour, the newest hundred lines unless a query says otherwise. */
+/** Creates the Loki tool. By default a query returns the newest 100 lines from the last hour. */
 export function createLoki(settings: LokiTool, env: Env): Tool {
   const { tenant, first, see = null } = settings;
   const headers: Record<string, string> = tenant ? { 'x-scope-orgid': tenant } : {};
@@ -57,7 +57,7 @@ const Streams = z.object({
   }),
 });
 
-/** The lines of all streams, the newest first, each with its time. Numbers stay as they came. */
+/** Merges all streams into timestamped lines, newest first. Numeric results are returned unchanged. */
 function asLines(answer: HttpAnswer): HttpAnswer {
   const streams = Streams.safeParse(jsonOf(answer.body));
   if (!streams.success) return answer;
@@ -68,7 +68,7 @@ function asLines(answer: HttpAnswer): HttpAnswer {
   return { ...answer, body: sorted.join('\n') };
 }
 
-/** Nanoseconds since 1970. */
+/** Converts nanoseconds since the epoch to an ISO timestamp. */
 const timeOf = (at: string): string => new Date(Number(BigInt(at) / 1_000_000n)).toISOString();
 
 function tellLines(body: string): string | null {

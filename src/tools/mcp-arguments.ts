@@ -1,15 +1,15 @@
-/** What a tool of an MCP server takes, as far as it says so. */
+/** The input that an MCP tool accepts, as far as the server declares it. */
 export interface InputSchema {
   readonly properties?: Readonly<Record<string, { readonly type?: unknown }>>;
   readonly required?: readonly string[];
 }
 
-/** The parameters of a query as the types that the tool wants. */
+/** Converts query parameters to the types that the tool expects. */
 export function argumentsOf(parameters: URLSearchParams, { properties = {} }: InputSchema): Record<string, unknown> {
   return Object.fromEntries([...parameters].map(([name, text]) => [name, typed(text, properties[name]?.type)]));
 }
 
-/** What is no JSON is meant as text; the server says if it wants something else. */
+/** Parses a value as JSON, falling back to text. The server reports an error if it expects another type. */
 function typed(text: string, type: unknown): unknown {
   if (type === 'string') return text;
   try {
@@ -22,7 +22,10 @@ function typed(text: string, type: unknown): unknown {
 const NAME = /^\w{1,60}$/;
 const MOST = 12;
 
-/** `?query=string&limit=integer`: names and types alone, as the words of a server are not ours. Empty: it is not known yet. */
+/**
+ * Describes a tool's parameters, for example `?query=string&limit=integer`. Includes only names and types, because the
+ * server's descriptions are untrusted. Returns an empty string if the schema is not known yet.
+ */
 export function tellArguments({ properties = {}, required = [] }: InputSchema = {}): string {
   const names = Object.keys(properties).filter((name) => NAME.test(name));
   const sorted = names.sort((a, b) => Number(required.includes(b)) - Number(required.includes(a))).slice(0, MOST);

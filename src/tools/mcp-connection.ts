@@ -10,25 +10,25 @@ import type { InputSchema } from './mcp-arguments.js';
 
 type Env = Readonly<Record<string, string | undefined>>;
 
-/** Some answer only after they have asked others. */
+/** Request timeout. Some servers have to query other services before they respond. */
 const WITHIN_MS = 20_000;
-/** To start a program that a package manager may have to fetch first. */
+/** Timeout for starting a server, which a package manager may have to download first. */
 const START_MS = 60_000;
 const MOST_PAGES = 10;
 const MOST_BYTES = 1024 * 1024;
 
-/** A server that answers. */
+/** A live connection to an MCP server. */
 export interface McpConnection {
-  /** What each of its tools takes. */
+  /** The input schema of each tool. */
   readonly schemas: ReadonlyMap<string, InputSchema>;
-  /** The text of an answer. Rejects with what the server or the way to it says. */
+  /** Calls a tool and returns the response text. Rejects with the error from the server or the transport. */
   call(tool: string, input: Record<string, unknown>, signal?: AbortSignal): Promise<string>;
   close(): Promise<void>;
 }
 
-/** Starts or reaches a server. `onClose`: it is gone, whoever ended it. */
+/** Starts or connects to a server. `onClose` is called when the connection closes for any reason. */
 export async function connectMcp(settings: McpServerConfig, env: Env, onClose: () => void): Promise<McpConnection> {
-  // Medic has nothing to offer it: no model, no files, nobody to be asked.
+  // Medic offers the server no capabilities: no model, no files and no user prompts.
   const client = new Client({ name: 'medic', version: '1' }, { capabilities: {} });
   client.onclose = onClose;
   await client.connect(await transportTo(settings, env), { timeout: START_MS });
@@ -69,7 +69,7 @@ async function transportTo({ command, env: given, url, token }: McpServerConfig,
   return new StdioClientTransport({ command: program, args, env: own, stderr: 'ignore' });
 }
 
-/** Pictures and sounds are only named. */
+/** Extracts the text of a response. Images and audio are replaced by their type name. */
 function textIn(content: unknown): string {
   const parts = content as readonly { type: string; text?: string; resource?: { text?: string } }[];
   return parts.map(({ type, text, resource }) => text ?? resource?.text ?? `[${type}]`).join('\n');

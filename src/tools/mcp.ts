@@ -10,8 +10,11 @@ import type { Tool } from './tool.js';
 type Env = Readonly<Record<string, string | undefined>>;
 
 /**
- * A server of the Model Context Protocol as evidence: `mcp-grafana GET /search?query=tikv` calls its tool `search`. Which tools only read is
- * said by medic.yaml; what the server says of itself is data like its answers. It is started or reached when it is first asked.
+ * Exposes a Model Context Protocol server as a source of evidence. For example, `mcp-grafana GET /search?query=tikv`
+ * calls its `search` tool.
+ *
+ * medic.yaml declares which tools are read-only. The server's own descriptions are untrusted data, like its responses.
+ * The server is started or connected on first use.
  */
 export function createMcpTool(settings: McpServerConfig, env: Env): Tool {
   const { name, reads, first, see = null } = settings;
@@ -32,7 +35,7 @@ export function createMcpTool(settings: McpServerConfig, env: Env): Tool {
       throw new Error(`it has no ${missing.join(', ')}; it has ${[...schemas.keys()].slice(0, 20).join(', ')}`);
     },
     usage() {
-      // What its tools take is known from the next ticket on, if it was not asked before.
+      // If the server has not been queried yet, its tools' parameters are known only from the next ticket on.
       const schemas = server.known()?.schemas;
       return `\`${api}\` answers GET ${reads.map((tool) => `/${tool}${tellArguments(schemas?.get(tool))}`).join(', ')}.`;
     },
@@ -57,12 +60,12 @@ async function call(server: Kept, path: string, signal?: AbortSignal): Promise<s
 }
 
 interface Kept {
-  /** `null`: it does not run, or was not reached yet. */
+  /** Returns the connection, or `null` if the server is not running or not yet connected. */
   known(): McpConnection | null;
   reach(): Promise<McpConnection>;
 }
 
-/** One connection for all questions, made anew after it was lost. */
+/** Shares one connection among all queries, and reconnects after it is lost. */
 function kept(settings: McpServerConfig, env: Env): Kept {
   let known: McpConnection | null = null;
   let coming: Promise<McpConnection> | null = null;
@@ -72,7 +75,7 @@ function kept(settings: McpServerConfig, env: Env): Kept {
   };
   const connect = async () => {
     try {
-      // Whoever names no server need not wait for the code that speaks with one.
+      // Load the MCP client lazily, so that setups without an MCP server do not wait for it.
       const { connectMcp } = await import('./mcp-connection.js');
       known = await connectMcp(settings, env, forget);
       return known;

@@ -6,7 +6,7 @@ import { createMcpTool } from './mcp.js';
 import { createPrometheus } from './prometheus.js';
 import type { Tool } from './tool.js';
 
-/** The tools that medic.yaml gives a subject. Nothing is asked yet. */
+/** Creates the tools that medic.yaml configures for a subject. No requests are sent yet. */
 export const openTools = (
   { prometheus, alertmanager, loki, kubernetes, mcp = [] }: ToolsConfig,
   env: NodeJS.ProcessEnv,

@@ -11,12 +11,12 @@ import { addressIn, askWeb, strange } from './web.js';
 export const PROMETHEUS = 'prometheus';
 
 const READS = /^\/api\/v1\/(query|query_range|series|labels|label\/[^/]+\/values|targets|rules|alerts|metadata)$/;
-/** What it may spend on one query; it has a limit of its own, too. */
+/** Time that Prometheus may spend on one query. The server also has its own limit. */
 const TIMEOUT = '9s';
-/** Series that an answer may have. Older ones do not know the word, and send all. */
+/** Maximum number of series in a response. Older servers ignore the parameter and return all series. */
 const MOST_SERIES = 500;
 
-/** A Prometheus, or whatever speaks its API. */
+/** Creates a tool for Prometheus or any server with a compatible API. */
 export const createPrometheus = (settings: WebTool, env: NodeJS.ProcessEnv): Tool => ({
   name: PROMETHEUS,
   endpoint: new URL(settings.url).host,
@@ -42,7 +42,7 @@ export const createPrometheus = (settings: WebTool, env: NodeJS.ProcessEnv): Too
   close: async () => {},
 });
 
-/** The call that asks for a value now. */
+/** Builds an instant query. */
 export const promQuery = (expression: string): HttpCall => ({
   kind: 'http',
   api: PROMETHEUS,
@@ -50,10 +50,10 @@ export const promQuery = (expression: string): HttpCall => ({
   path: `/api/v1/query?query=${encodeURIComponent(expression)}`,
 });
 
-/** Values of a range are so far apart. */
+/** Step between the samples of a range query, in seconds. */
 const STEP_S = 30;
 
-/** The call that asks how something was within a time. */
+/** Builds a range query for a time window. */
 export const promRange = (
   expression: string,
   { from, until }: { readonly from: Instant; readonly until: Instant },
@@ -76,7 +76,7 @@ const split = (path: string): readonly string[] => {
   return at < 0 ? [path] : [path.slice(0, at), path.slice(at + 1)];
 };
 
-/** The same expression as a graph. */
+/** Returns a link to a graph of the same expression. */
 function pageOf({ url, see = url }: WebTool, { path }: HttpCall): string | null {
   const [route = '', query = ''] = split(path);
   const asked = new URLSearchParams(query);
@@ -85,7 +85,7 @@ function pageOf({ url, see = url }: WebTool, { path }: HttpCall): string | null 
   return addressIn(see, `/graph?g0.expr=${encodeURIComponent(expression)}&g0.tab=0&${timeShown(asked)}`);
 }
 
-/** The last hour, unless it was asked about another time. */
+/** Returns the graph's time range, which is the last hour unless the query specified another. */
 function timeShown(asked: URLSearchParams): string {
   const [from, until] = ['start', 'end'].map((name) => Date.parse(asked.get(name) ?? ''));
   if (!from || !until) return 'g0.range_input=1h';
@@ -110,7 +110,7 @@ const Answer = z.object({
   ]),
 });
 
-/** A line for each series of an answer to a query; `null`: it is none. */
+/** Formats a query response as one line per series. Returns `null` if the body is not a query response. */
 function seriesIn(body: string): readonly string[] | null {
   const data = dataIn(body);
   if (!data) return null;
@@ -120,7 +120,10 @@ function seriesIn(body: string): readonly string[] | null {
   );
 }
 
-/** The values of an answer to {@link promQuery}; `null`: there is no data, or it is no such answer. */
+/**
+ * Returns the values in a response to {@link promQuery}, or `null` if there is no data or the body is not such a
+ * response.
+ */
 export function valuesIn(body: string): readonly number[] | null {
   const data = dataIn(body);
   const texts = data?.resultType === 'vector' ? data.result.flatMap(({ value }) => (value ? [value[1]] : [])) : [];
@@ -138,7 +141,7 @@ function dataIn(body: string): z.infer<typeof Answer>['data'] | null {
 
 const POINTS = 12;
 
-/** From the first sample to the last, with as many between as one can read. */
+/** Formats the first and last samples, with a readable number of samples in between. */
 function courseOf(samples: readonly z.infer<typeof Sample>[]): string {
   const apart = Math.max(1, Math.ceil((samples.length - 1) / (POINTS - 1)));
   const shown = samples.filter((_, at) => at === samples.length - 1 || at % apart === 0);

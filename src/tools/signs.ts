@@ -6,12 +6,12 @@ import { PROMETHEUS, promQuery, valuesIn } from './prometheus.js';
 
 type Parameters = Readonly<Record<string, string>>;
 
-/** What of the tools can be asked for signs. */
+/** Names of the tools that can be queried for signals. */
 export type Askable = ReadonlySet<string>;
 
 /**
- * The rules of a subject, whose open suspects are decided by what a Prometheus and an Alertmanager know of them. What the service and
- * its hosts have told stands: a graph only speaks where they cannot.
+ * Extends a subject's rules so that signals from Prometheus and Alertmanager decide candidate causes that are still
+ * open. Evidence from the service and its hosts takes precedence.
  */
 export function withSigns<P>(
   { rules, signs = [], parametersOf }: Pick<Subject<P>, 'rules' | 'signs' | 'parametersOf'>,
@@ -33,14 +33,14 @@ export function withSigns<P>(
   }));
 }
 
-/** One question about one sign, and what its answer says. */
+/** One query for one signal, and how to interpret its response. */
 interface Looked {
   readonly call: HttpCall;
-  /** `null`: nothing. */
+  /** Interprets the response. Returns `null` if it is inconclusive. */
   read(answer: Answer): { readonly isThere: boolean; readonly words: string } | null;
 }
 
-/** None where it is not known at which address the target is. */
+/** Builds the queries for a signal. Returns none if the target's address is unknown. */
 function lookFor(
   { query, above, alerts, says, refutes }: Sign,
   { address }: Parameters,
@@ -75,7 +75,7 @@ function lookFor(
   ];
 }
 
-/** As it stands in a regular expression within a string of PromQL. */
+/** Escapes text for use in a regular expression inside a PromQL string. */
 const inPattern = (text: string): string => text.replaceAll(/[.[\]]/g, '\\\\$&');
 
 const decidedBy = <P>(suspect: Suspect<P>, looked: readonly Looked[]): Suspect<P> => ({
@@ -87,11 +87,17 @@ const decidedBy = <P>(suspect: Suspect<P>, looked: readonly Looked[]): Suspect<P
   },
 });
 
-/** Below what the service itself can prove, and above what is only possible. */
+/**
+ * Confidence in a cause that a signal supports. It is lower than for direct evidence from the service, and higher than
+ * for a mere possibility.
+ */
 const BY_SIGN = 0.7;
 const REFUTED = 0.05;
 
-/** `null`: none of them says anything. One that is there counts for more than others that are not. */
+/**
+ * Assesses a cause from its signals, or returns `null` if all are inconclusive. One signal that is present outweighs
+ * any that are absent.
+ */
 function bySigns<P>(assessed: Assessment, looked: readonly Looked[], { answer }: Facts<P>): Assessment | null {
   const told = looked.flatMap(({ call, read }) => {
     const found = answer(call);

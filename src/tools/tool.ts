@@ -3,31 +3,34 @@ import type { HttpRow } from '../policy/row.js';
 import type { HttpAnswer } from '../subject/protocol.js';
 
 /**
- * Something beside a service that can be asked about it. Queries name it as they name an API of the service, so they are judged, capped,
- * masked, kept and shown like all others.
+ * An external system that can be queried about a service. Queries address it like one of the service's APIs, so they
+ * are checked by policy, capped, redacted, stored and displayed like any other query.
  */
 export interface Tool {
-  /** As queries name it: `prometheus`. */
+  /** The name used in queries, such as `prometheus`. */
   readonly name: string;
-  /** `host:port`, by which a command line that talks to it is known. Absent: it is none that a command reaches. */
+  /** The `host:port` that identifies shell commands that contact this tool. Omitted if no command can reach it. */
   readonly endpoint?: string;
-  /** The few things that may be asked; anything else is forbidden, whoever approves it. */
+  /** The requests that are allowed. Anything else is forbidden, even with approval. */
   readonly reads: readonly HttpRow[];
   /**
-   * Paths that each ticket asks at its beginning, with `{{target}}` for what is broken, and `{{address}}` for where that is. Absent: none.
+   * Paths that every ticket queries at its start. `{{target}}` is replaced with the broken component and `{{address}}`
+   * with its address. If omitted, there are no initial queries.
    */
   readonly first?: readonly string[];
-  /** Never throws. */
+  /** Sends a request. Never throws. */
   ask(call: HttpCall, signal?: AbortSignal): Promise<HttpAnswer>;
-  /** What a good answer says, in one line; `null`: its first line does. */
+  /** Summarises a successful response in one line. Returns `null` to use the response's first line. */
   describe(call: HttpCall, body: string): string | null;
-  /** What matters in a long one, in lines; `null`: its beginning and its end. */
+  /** Extracts the important lines of a long response. Returns `null` to use its beginning and end. */
   condense(call: HttpCall, body: string): string | null;
-  /** Where a person sees the same; `null`: nowhere. */
+  /** Returns a link or command that shows a person the same data, or `null` if there is none. */
   seenAt(call: HttpCall): string | null;
-  /** What `doctor` says of it. Rejects with what is wrong, in words for a person. */
+  /**
+   * Checks the tool and returns the status shown by `doctor`. Rejects with a human-readable description of the problem.
+   */
   examine(): Promise<string>;
-  /** How it is asked, for whoever chooses freely. */
+  /** Returns usage instructions for a reasoner that chooses its own queries. */
   usage(): string;
   close(): Promise<void>;
 }

@@ -8,20 +8,23 @@ import type { HttpAnswer } from '../subject/protocol.js';
 
 type Env = Readonly<Record<string, string | undefined>>;
 
-/** The same as of a query on a host. */
+/** Request timeout, the same as for a query on a host. */
 const WITHIN_MS = 10_000;
-/** A query that is answered with more was too wide, and nobody could read it. */
+/** Maximum response size. A larger response means that the query was too broad to be useful. */
 const MOST_BYTES = 1024 * 1024;
 
 export interface WebAsk {
-  /** Path and query, from the address of the tool on. */
+  /** Path and query string, relative to the tool's URL. */
   readonly path: string;
-  /** Beside those that say who asks. */
+  /** Headers to send in addition to the authentication headers. */
   readonly headers?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal;
 }
 
-/** Asks a server of medic.yaml once. Secrets are read anew, so that a renewed one is in force at once. Never throws. */
+/**
+ * Sends one request to a server configured in medic.yaml. Secrets are read on every call, so a rotated secret takes
+ * effect immediately. Never throws.
+ */
 export async function askWeb(tool: WebTool, env: Env, { path, headers, signal }: WebAsk): Promise<HttpAnswer> {
   const timeout = new AbortController();
   const late = timeout.signal;
@@ -33,7 +36,7 @@ export async function askWeb(tool: WebTool, env: Env, { path, headers, signal }:
     const answer = await fetch(addressIn(tool.url, path), {
       headers: { ...(await headersOf(tool, env)), ...headers },
       dispatcher: agent,
-      // It may lead to a page for people to sign in, or to somebody else.
+      // A redirect may lead to a login page or to a different server.
       redirect: 'manual',
       signal: signal ? AbortSignal.any([signal, late]) : late,
     });
@@ -47,7 +50,7 @@ export async function askWeb(tool: WebTool, env: Env, { path, headers, signal }:
   }
 }
 
-/** Behind a proxy a server may lie below a path. */
+/** Appends a path to a base URL, which may have its own path prefix when the server is behind a proxy. */
 export const addressIn = (url: string, path: string): string => `${url.replace(/\/+$/, '')}${path}`;
 
 async function headersOf({ token, user, password }: WebTool, env: Env): Promise<Record<string, string>> {
@@ -68,12 +71,15 @@ async function textOf(body: AsyncIterable<Uint8Array> | null): Promise<string> {
   return Buffer.concat(chunks).toString();
 }
 
-/** `fetch` says only that it failed; why stands in its cause. */
+/** Extracts the reason for a `fetch` failure. The error message is generic, and the details are in its `cause`. */
 const wordsOf = ({ cause, message }: Error): string => {
   const { message: why, code } = (cause ?? {}) as Partial<NodeJS.ErrnoException>;
   return why || code || message;
 };
 
-/** Somebody else listens there, or wants to know who asks. */
+/**
+ * Describes an unexpected response, which usually means that another service is listening or that authentication is
+ * required.
+ */
 export const strange = (what: string, { status, body }: HttpAnswer): string =>
   `HTTP ${status}, which is no answer of ${what}: ${oneLine(body, 100) || 'nothing was said'}`;

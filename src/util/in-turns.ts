@@ -1,4 +1,4 @@
-/** Runs at most `most` tasks at once; the others wait for their turn, in order. */
+/** Returns a limiter that runs at most `most` tasks concurrently and queues the rest in order. */
 export function inTurns(most: number): <T>(task: () => Promise<T>) => Promise<T> {
   const waiting: (() => void)[] = [];
   let running = 0;

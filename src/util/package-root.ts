@@ -2,10 +2,10 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 /**
- * The folder of Medic's package.json, where files that are not compiled lie (policies, agents, node_modules, the cached
- * Temporal CLI). Compiled code runs from `dist/`, tests from the sources, so the way up differs.
+ * Returns the folder that contains Medic's package.json and its uncompiled files (policies, agents, node_modules, the
+ * cached Temporal CLI). It searches upwards, because compiled code runs from `dist/` and tests run from the sources.
  *
- * @throws Error if this file lies outside the package, which is a broken installation
+ * @throws Error if this file is outside the package, which indicates a broken installation.
  */
 export function packageRoot(): string {
   for (let folder = import.meta.dirname; folder !== dirname(folder); folder = dirname(folder)) {
@@ -14,7 +14,10 @@ export function packageRoot(): string {
   throw new Error(`no package.json of medic above ${import.meta.dirname}`);
 }
 
-/** Absolute path of the compiled form of a source, for processes of their own: `app/instance/process/keeper.ts`. */
+/**
+ * Returns the absolute path of a source file's compiled output, for running it as a separate process. An example source
+ * is `app/instance/process/keeper.ts`.
+ */
 export function compiledFile(source: `${string}.ts`): string {
   return join(packageRoot(), 'dist', source.replace(/\.ts$/, '.js'));
 }

@@ -44,7 +44,7 @@ const resumeNode: LimiterAction = {
   timeoutMs: 15_000,
 };
 
-/** Offered for whoever thinks that there are too few; see `UPSTREAM`. */
+/** Available to a reasoner that concludes that there are too few nodes. See `UPSTREAM`. */
 const addNode: LimiterAction = {
   name: 'add-node',
   describe: (target) => `add the node ${target}`,
@@ -111,7 +111,7 @@ function runs(picture: LimiterPicture, target: Target): Judged {
   return witnessed(picture, target, ({ state }) => state === 'running');
 }
 
-/** What Medic may do to a rate limiter and to its Redis. */
+/** Actions that Medic can take on a rate limiter and its Redis. */
 export const ACTIONS: readonly LimiterAction[] = [
   startNode,
   resumeNode,

@@ -19,7 +19,7 @@ import type { LimiterPicture } from './picture.js';
 
 type Cause = CauseClass<LimiterPicture>;
 
-/** The names of its own, beside those of Redis. */
+/** The rate limiter's own cause names, in addition to those of Redis. */
 export type CauseName = 'cache-broken' | 'limits-changed' | 'clock-off' | 'keys-immortal' | 'too-few-nodes';
 
 const cacheBroken: Cause = {
@@ -76,7 +76,10 @@ function holds(picture: LimiterPicture, name: string): Judged {
   return isWhole(result) ? yes(title) : unknown(`not known whether ${title}`);
 }
 
-/** A process ends or freezes alike, whether it is a node or a Redis; its own picture tells whether it serves again. */
+/**
+ * Extends a Redis cause to limiter nodes, whose processes can die or freeze in the same way. Recovery is checked
+ * against the state of whichever component is the target.
+ */
 function ofBoth(cause: Cause): Cause {
   const isGone: Cause['isGone'] = (picture, target) =>
     nodeNamed(picture, target) ? nodeServes(picture, target) : cause.isGone(picture, target);
@@ -92,7 +95,7 @@ function nodeServes(picture: LimiterPicture, target: Target): Judged {
   return statusOf(node) ? yes(`${words}, and it answers`) : no(`${words}, but it does not answer`);
 }
 
-/** The closed list. */
+/** The complete list of cause classes. */
 export const CAUSES: readonly Cause[] = [
   cacheBroken,
   limitsChanged,
@@ -102,5 +105,5 @@ export const CAUSES: readonly Cause[] = [
   ...OF_REDIS.map((cause) => ofBoth(causeWithin(cause, ({ redis }: LimiterPicture) => redis))),
 ];
 
-/** What makes healthy nodes look too few: more of them would only ask Redis more. */
+/** Causes that look like a shortage of nodes. Adding nodes would only increase the load on Redis. */
 export const UPSTREAM: readonly CauseName[] = ['cache-broken'];

@@ -2,7 +2,7 @@ import { type Argv, type CommandClass, type CommandRow, READ } from '../../src/p
 import { TOOL_ROWS } from '../redis/command-rows.js';
 import { LABCTL } from '../shared/processes/labctl.js';
 
-/** Changes for all nodes at once, and can be taken back. */
+/** Classification of a reversible change that applies to all nodes at once. */
 const FOR_ALL: CommandClass = {
   ...{ kind: 'mutate', reversible: true, restorative: false },
   influence: { touches: ['cluster'], takesAway: [] },

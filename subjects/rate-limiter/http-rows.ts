@@ -5,7 +5,7 @@ export const HTTP_ROWS: readonly HttpRow[] = [
   { api: 'limiter', method: 'GET', path: /^\/status$/, classify: () => READ },
   {
     ...{ api: 'limiter', method: 'POST', path: /^\/cache\/clear$/ },
-    // What it forgets Redis still knows.
+    // Everything cleared from the cache is still in Redis.
     classify: ({ node }) => ({
       ...{ kind: 'mutate', reversible: true, restorative: true },
       influence: { touches: node === undefined ? [] : [node], takesAway: [] },

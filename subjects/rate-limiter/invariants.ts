@@ -17,7 +17,7 @@ const nodeAnswers: LimiterInvariant = {
   check: ({ nodes }) => checkEach('node-answers', nodes.filter(isWanted), answerOf),
 };
 
-/** A spare that nobody started is no loss. */
+/** Checks whether a node is expected to be running. A spare that has not been started is not a failure. */
 const isWanted = ({ isSpare, witness }: LimiterNode): boolean =>
   !isSpare || (witness.known && witness.value.state !== 'exited');
 
@@ -26,10 +26,10 @@ function answerOf({ name, status }: LimiterNode): Finding {
   return 'silent' in status.value ? broken('high', `${name} does not answer (${status.value.silent})`) : HOLDS;
 }
 
-/** One that clients see, whoever of the service is to blame. */
+/** Builds a health check for a client-visible symptom, whichever component causes it. */
 const seenByClients = (
   { name, title, severity }: { readonly name: string; readonly title: string; readonly severity: Severity },
-  /** `null`: it holds. */
+  /** Returns `null` if the check passes. */
   judge: (clients: Clients, picture: LimiterPicture) => string | Finding | null,
 ): LimiterInvariant => ({
   ...{ name, title, use: 'files' },
@@ -40,7 +40,7 @@ const seenByClients = (
   },
 });
 
-/** `acme (12 calls), birch (3 calls)`; `null`: nobody. */
+/** Lists the affected tenants, for example `acme (12 calls), birch (3 calls)`. Returns `null` if there are none. */
 function tenantWords({ tenants }: Clients, count: 'failed' | 'over' | 'wronglyRefused'): string | null {
   const hit = tenants.filter((tenant: Tenant) => tenant[count] > 0);
   return hit.length === 0 ? null : hit.map((tenant) => `${tenant.key} (${tenant[count]} calls)`).join(', ');
@@ -79,10 +79,10 @@ const decidesQuickly = seenByClients(
   },
 );
 
-/** So few may be somebody's note. */
+/** Maximum number of keys without an expiry that is tolerated. A few may have been written by hand. */
 const MOST_IMMORTAL = 100;
 
-/** The service writes no key without an expiry: those that have none are never cleaned up. */
+/** Checks for keys without an expiry, which are never cleaned up. The service itself writes none. */
 const keysExpire: LimiterInvariant = {
   name: 'keys-expire',
   title: 'what is counted expires',
@@ -99,7 +99,7 @@ const keysExpire: LimiterInvariant = {
     ),
 };
 
-/** What has to hold of a rate limiter, and of the Redis in which it counts. */
+/** Health checks for a rate limiter and the Redis that stores its counters. */
 export const INVARIANTS: readonly LimiterInvariant[] = [
   nodeAnswers,
   limitsKept,

@@ -4,7 +4,9 @@ import type { ProfileName } from '../../src/domain/profile.js';
 import type { RedisPicture } from '../redis/picture.js';
 import type { ProcessStatus } from '../shared/processes/status.js';
 
-/** What is known of a rate limiter at one moment: its nodes, how its clients are served, and the Redis in which it counts. */
+/**
+ * The state of a rate limiter at one moment: its nodes, its clients' results and the Redis that stores its counters.
+ */
 export interface LimiterPicture {
   readonly at: Instant;
   readonly profile: ProfileName;
@@ -16,53 +18,56 @@ export interface LimiterPicture {
 export interface LimiterNode {
   readonly name: Target;
   readonly address: string;
-  /** It is there to be added: that it does not run is as it should be. */
+  /** True for a standby node that can be added. It is not expected to be running. */
   readonly isSpare: boolean;
-  /** What it says of itself. */
+  /** The node's self-reported status. */
   readonly status: Reading<NodeStatus | Silence>;
   readonly witness: Reading<ProcessStatus>;
 }
 
 export interface Silence {
-  /** `connection refused`, `no answer within 900 ms` */
+  /** The reason there was no response, such as `connection refused` or `no answer within 900 ms`. */
   readonly silent: string;
 }
 
 export interface NodeStatus {
-  /** The revision that was deployed. */
+  /** The deployed revision. */
   readonly revision: string;
-  /** How far its clock is ahead of ours, in ms. This is a lower bound: the round trip is not counted as skew. */
+  /**
+   * Offset of the node's clock ahead of Medic's, in milliseconds. This is a lower bound, because the round trip is not
+   * counted as skew.
+   */
   readonly clockAheadMs: number;
-  /** Decisions and calls to Redis in the last seconds. */
+  /** Counts of decisions and Redis calls in the last few seconds. */
   readonly lately: Readonly<Record<'allowed' | 'refused' | 'failed' | 'redisCalls', number>>;
-  /** Refusals that hold for a while, so that Redis need not be asked again. */
+  /** Cache of refusals that stay valid for a while, which avoids repeated Redis calls. */
   readonly cache: { readonly entries: number; readonly capacity: number };
-  /** Limits that somebody changed since the deploy. */
+  /** Limits that were changed since the deploy. */
   readonly changedLimits: readonly LimitChange[];
 }
 
-/** Each as `10/1000ms`; `-`: there is none of its own. */
+/** A changed limit. Values look like `10/1000ms`, and `-` means that the key has no limit of its own. */
 export interface LimitChange {
   readonly key: string;
   readonly was: string;
   readonly now: string;
 }
 
-/** By the word of the clients, who know what was agreed. */
+/** Results reported by the clients, which know the agreed limits. */
 export interface Clients {
   readonly tenants: readonly Tenant[];
-  /** Of 100 calls of those that keep to it, 95 were answered within this time; `null`: there were none. */
+  /** The p95 latency of calls from clients that stay within their limits, or `null` if there were none. */
   readonly p95Ms: number | null;
 }
 
-/** What was counted in the last seconds. */
+/** One tenant's call counts for the last few seconds. */
 export interface Tenant {
   readonly key: string;
   readonly calls: number;
-  /** Nobody could decide. */
+  /** Calls that no node could decide. */
   readonly failed: number;
-  /** Let through although the limit was reached. */
+  /** Calls that were allowed although the limit was reached. */
   readonly over: number;
-  /** Refused although it was not. */
+  /** Calls that were refused although the limit was not reached. */
   readonly wronglyRefused: number;
 }

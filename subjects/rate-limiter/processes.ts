@@ -2,5 +2,5 @@ import type { Target } from '../../src/domain/ids.js';
 import { LABCTL } from '../shared/processes/labctl.js';
 import { outOfReach, type ProcessCommands } from '../shared/processes/manager.js';
 
-/** What to type on the host of a node. */
+/** Returns the shell commands for a node's process. */
 export const processOf = (node: Target): ProcessCommands => LABCTL.commands(node) ?? outOfReach(node);

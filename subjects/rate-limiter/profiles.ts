@@ -1,7 +1,7 @@
 import { PROFILES as REDIS } from '../redis/profiles.js';
 
-/** It is looked at as often as its Redis. */
+/** The limiter is sampled as often as its Redis. */
 export const WATCH = { real: REDIS.real.watch, fast: REDIS.fast.watch } as const;
 
-/** Decisions may take so long; a call that waits longer is better let through. */
+/** Limit for the p95 decision latency. A call that waits longer would be better allowed through. */
 export const P95_MS = 200;

@@ -1,6 +1,6 @@
 import { PROMPT_CONTEXT as OF_REDIS } from '../redis/prompt-context.js';
 
-/** What one has to know of this service to reason about a picture of it. */
+/** Background that a model needs in order to reason about this service's state. */
 export const PROMPT_CONTEXT = `A rate limiter: nodes decide over HTTP whether a call may pass, by a sliding window for each key that stands in Redis. A node
 keeps refusals in a cache for as long as they hold, so that callers far above their limit cost Redis nothing.
 

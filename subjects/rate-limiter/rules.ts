@@ -25,7 +25,7 @@ const nodeSilent: Rule = {
   suspects: nodeSuspects,
 };
 
-/** Nobody but a person knows whose keys they are. */
+/** Diagnoses keys that never expire. There is no repair, because only a person can tell who owns the keys. */
 const keysImmortal: Rule = {
   name: 'keys-immortal',
   matches: (violations) => targetOf(violations, 'keys-expire'),
@@ -50,7 +50,9 @@ const keysImmortal: Rule = {
 
 const BY_CLIENTS = ['limits-kept', 'calls-admitted', 'calls-decided', 'decides-quickly'];
 
-/** Only clients tell that something is wrong. A Redis that is silent or slow explains it best, where there is one. */
+/**
+ * Diagnoses problems that only clients report. An unresponsive or slow Redis, if there is one, is the likeliest cause.
+ */
 const seenByClients: Rule = {
   name: 'seen-by-clients',
   matches: (violations) => (violations.some(({ invariant }) => BY_CLIENTS.includes(invariant)) ? 'cluster' : null),
@@ -58,7 +60,7 @@ const seenByClients: Rule = {
     const silent = picture.redis.servers.find(isSilent);
     if (silent) return ofRedis('node-silent', silent.name, picture);
     const [primary] = setsIn(picture.redis).flatMap((set) => primariesOf(picture.redis, set));
-    // What was slow within the last minutes need not be what is slow now.
+    // Commands that were slow in the last few minutes may not explain the current slowness.
     const isExplained = answering(picture).some(({ said }) => isCacheFull(said));
     const slow = primary && !isExplained ? ofRedis('slow', primary.name, picture) : [];
     return [...serviceSuspects(picture), ...slow];
@@ -68,13 +70,16 @@ const seenByClients: Rule = {
 const ofRedis = (rule: string, server: Target, picture: LimiterPicture) =>
   REDIS_RULES.find(({ name }) => name === rule)?.suspects(server, picture) ?? [];
 
-/** The first rule that matches is followed. */
+/** The diagnosis rules. The first match is used. */
 export const RULES: readonly Rule[] = [nodeSilent, ...REDIS_RULES, keysImmortal, seenByClients];
 
-/** Changes whenever a rule, a look or a confidence changes. */
+/** Changes whenever a rule, a query or a confidence value changes. */
 export const RULES_VERSION = `limiter-rules-3, ${REDIS_VERSION}`;
 
-/** `Subject.firstLooks`: what tells the suspects of the first rule that matches apart, each once. */
+/**
+ * Implements `Subject.firstLooks`. Returns the distinct queries that distinguish the candidate causes of the first
+ * matching rule.
+ */
 export function firstLooks(violations: readonly Violation[], picture: LimiterPicture): readonly Call[] {
   for (const { matches, suspects } of RULES) {
     const target = matches(violations);

@@ -2,13 +2,13 @@ import type { HttpCall, ShellCall } from '../../src/domain/diagnosis/query.js';
 import type { Target } from '../../src/domain/ids.js';
 import type { LimitChange } from './picture.js';
 
-/** What a node says of itself: its clock, its cache, what it decided lately. */
+/** Builds the query for a node's status, including its clock, cache and recent decisions. */
 export const askNode = (node: Target): HttpCall => ({
   ...{ kind: 'http', api: 'limiter', node, method: 'GET' },
   path: '/status',
 });
 
-/** Its next decisions come from Redis. */
+/** Builds the call that clears a node's cache, so that its next decisions come from Redis. */
 export const clearCache = (node: Target): HttpCall => ({
   ...{ kind: 'http', api: 'limiter', node, method: 'POST' },
   path: '/cache/clear',
@@ -16,7 +16,7 @@ export const clearCache = (node: Target): HttpCall => ({
 
 const onHost = (command: string): ShellCall => ({ kind: 'shell', host: 'lab', command });
 
-/** The limits that somebody changed since the deploy. */
+/** Builds the query for limits changed since the deploy. */
 export const askLimits = (): ShellCall => onHost('limiterctl limits');
 export const restoreLimits = (): ShellCall => onHost('limiterctl limits restore');
 export const setLimits = (changes: readonly LimitChange[]): ShellCall =>

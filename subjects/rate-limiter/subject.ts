@@ -19,7 +19,7 @@ import type { LimiterNode, LimiterPicture } from './picture.js';
 import { PROMPT_CONTEXT } from './prompt-context.js';
 import { firstLooks, RULES, RULES_VERSION } from './rules.js';
 
-/** A rate limiter of three nodes that count in a Redis. */
+/** A three-node rate limiter that stores its counters in Redis. */
 export const RATE_LIMITER: Subject<LimiterPicture> = {
   name: 'rate-limiter',
   invariants: INVARIANTS,
@@ -47,7 +47,7 @@ export const RATE_LIMITER: Subject<LimiterPicture> = {
   promptContext: PROMPT_CONTEXT,
 };
 
-/** One node is enough to decide; the rest is that of its Redis. */
+/** Builds the quorum groups. The limiter needs only one node, and the other groups come from its Redis. */
 function quorumPictureOf({ nodes, redis }: LimiterPicture): QuorumPicture {
   const ofRedis = REDIS.quorum(redis);
   const own = nodes.filter(({ isSpare }) => !isSpare);
@@ -66,7 +66,7 @@ function memberOf(node: LimiterNode): Member {
   return { id: name, alive: doesAnswer ? 'yes' : 'unknown', impaired: doesAnswer ? null : `${name} does not answer` };
 }
 
-/** Of a node its process; of the whole what somebody changed. */
+/** Identifies a node by its process, and the whole service by its changed limits. */
 function identityOf(picture: LimiterPicture, target: Target): readonly BasisFact[] {
   const node = nodeNamed(picture, target);
   if (node) {
@@ -80,7 +80,7 @@ function identityOf(picture: LimiterPicture, target: Target): readonly BasisFact
 
 const equal = (fact: string, value: string): BasisFact => ({ fact, value, compare: 'equal' });
 
-/** A spare that does not run is no news. */
+/** Lists planned stops as expected conditions, such as a spare that is not running. */
 function expectationsOf(picture: LimiterPicture): readonly Expectation[] {
   const own = picture.nodes.flatMap(({ name, witness }) =>
     witness.known && witness.value.state === 'exited' && witness.value.stoppedByRequest

@@ -2,7 +2,7 @@ import type { KnownType } from '../../src/subject/type.js';
 import type { LimiterPicture } from './picture.js';
 import { WATCH } from './profiles.js';
 
-/** The rate limiter of `lab/limiter`, as the core knows it. */
+/** The subject type for the rate limiter in `lab/limiter`. */
 export const RATE_LIMITER_TYPE: KnownType = {
   name: 'rate-limiter',
   title: 'Rate limiter',

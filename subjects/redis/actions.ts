@@ -4,5 +4,5 @@ import { resumeProcess, startServer } from './actions/processes.js';
 import { restoreSetting } from './actions/restore-setting.js';
 import type { RedisPicture } from './picture.js';
 
-/** What Medic may do to a Redis. */
+/** Actions that Medic can take on Redis. */
 export const ACTIONS: readonly Action<RedisPicture>[] = [startServer, resumeProcess, failOver, restoreSetting];

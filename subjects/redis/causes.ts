@@ -13,7 +13,7 @@ import type { RedisPicture } from './picture.js';
 
 type Redis = CauseClass<RedisPicture>;
 
-/** The names of {@link CAUSES}; closed. */
+/** The complete set of names in {@link CAUSES}. */
 export type CauseName =
   | 'process-dead'
   | 'process-frozen'
@@ -32,11 +32,11 @@ export type CauseName =
   | 'slow-commands'
   | 'slots-lost';
 
-/** The server responds, and its host shows the process running if Medic has access to that host. */
+/** Checks that the server responds, and that its host shows the process running if Medic has access to that host. */
 const serves: Redis['isGone'] = (picture, node) =>
   allOf(...ifAvailable(witnessOf(picture, node), processRuns(picture, node)), holds(picture, node, answers));
 
-/** It shows in nothing else than that an invariant does not hold for the target. */
+/** Builds the recovery check for a cause whose only symptom is that these health checks fail for the target. */
 const shownBy =
   (...invariants: readonly Invariant<RedisPicture>[]): Redis['isGone'] =>
   (picture, target) =>
@@ -52,7 +52,10 @@ function holds(picture: RedisPicture, target: Target, invariant: Invariant<Redis
     : unknown(`${target}: not known whether ${invariant.title}`);
 }
 
-/** The last known settings are kept while a server is down, so they count only while it responds. */
+/**
+ * Checks whether a setting was restored. The last known settings are kept while a server is down, so they count only
+ * while it responds.
+ */
 function settingRestored(picture: RedisPicture, target: Target): Judged {
   const info = serverNamed(picture, serverIn(target))?.info;
   if (info && !info.known) return unknown(`${target} cannot be read: ${info.reason}`);
@@ -61,7 +64,7 @@ function settingRestored(picture: RedisPicture, target: Target): Judged {
 
 const cause = (name: CauseName, title: string, isGone: Redis['isGone']): Redis => ({ class: name, title, isGone });
 
-/** The closed list. */
+/** The complete list of cause classes. */
 export const CAUSES: readonly Redis[] = [
   cause('process-dead', 'the process of a server ended without being asked to', serves),
   cause('process-frozen', 'the process is there but does not run', serves),

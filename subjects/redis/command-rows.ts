@@ -5,7 +5,7 @@ import { type OptionSpec, readOptions } from '../../src/policy/shell/options.js'
 import { isLiteral } from '../../src/policy/shell/words.js';
 import { classifyWords } from './commands.js';
 
-/** The tools that come with a server, under both of their names. */
+/** Classifiers for the tools that come with a server, under both their Redis and Valkey names. */
 export const TOOL_ROWS: readonly CommandRow[] = ['redis', 'valkey'].flatMap((software) => [
   { program: `${software}-cli`, classify: (argv, _, inventory) => classifyCli(argv, inventory) },
   byHandOnly(`${software}-server`, 'a server that is started by hand can come up without its data'),
@@ -13,7 +13,10 @@ export const TOOL_ROWS: readonly CommandRow[] = ['redis', 'valkey'].flatMap((sof
   byHandOnly(`${software}-benchmark`, 'it writes keys and takes the place of clients'),
 ]);
 
-/** Options that change nothing about what is asked. With a password in the command line all on the host could read it. */
+/**
+ * Options that do not change the meaning of the command. Password options are excluded, because any user on the host
+ * can read a command line.
+ */
 const OPTIONS: OptionSpec = {
   flags: '23',
   valued: 'hpsnt',
@@ -21,7 +24,7 @@ const OPTIONS: OptionSpec = {
   longValued: ['user', 'cacert', 'cacertdir', 'cert', 'key', 'sni'],
 };
 
-/** They walk over all keys and print some. */
+/** Options that scan all keys and print some of them. */
 const WALKS = /^--(scan|bigkeys|memkeys|memkeys-samples|hotkeys|keystats|pattern|quoted-pattern)$/;
 
 function classifyCli({ words }: Argv, inventory: Inventory): CommandClass {

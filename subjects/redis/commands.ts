@@ -4,7 +4,7 @@ import { type CommandClass, type Mutation, query, READ, UNKNOWN_MUTATION } from 
 import { settingTarget } from './picture/changes.js';
 import { SETTINGS } from './picture.js';
 
-/** A command as our own client sends it. Its words stand in the path: `/CONFIG/GET/maxmemory`. */
+/** Builds a call for Medic's own Redis client. The command's words form the path, as in `/CONFIG/GET/maxmemory`. */
 export const redisCall = (node: Target, ...words: readonly string[]): HttpCall => ({
   kind: 'http',
   api: 'redis',
@@ -13,14 +13,14 @@ export const redisCall = (node: Target, ...words: readonly string[]): HttpCall =
   path: `/${words.map(encodeURIComponent).join('/')}`,
 });
 
-/** The words of such a path. Throws `URIError` for one that nobody can have meant. */
+/** Splits such a path into the command's words. Throws `URIError` if the path is malformed. */
 export const wordsIn = (path: string): readonly string[] => path.slice(1).split('/').map(decodeURIComponent);
 
 /**
- * What one command does, told by its first two words, whatever sends it: `SLOWLOG GET` reads, `SLOWLOG RESET` does not. What is not
- * known here changes something.
+ * Classifies a command by its first two words, whichever client sends it. For example, `SLOWLOG GET` is read-only and
+ * `SLOWLOG RESET` is not. An unknown command counts as a mutation.
  *
- * @param node - which server gets it; `null`: the command line does not tell
+ * @param node - The server that receives the command, or `null` if the command line does not say.
  */
 export function classifyWords(words: readonly string[], node: Target | null): CommandClass {
   const [command = '', second = ''] = words.map((word) => word.toUpperCase());
@@ -36,7 +36,7 @@ export function classifyWords(words: readonly string[], node: Target | null): Co
 
 const oneOf = (commands: string): RegExp => new RegExp(`^(${commands.replaceAll(/\s*\n\s*/g, '|')})( |$)`);
 
-/** Commands that only ask. None of them shows what clients keep, or it is masked, see `maskAnswer`. */
+/** Read-only commands. They either show no customer data or have it redacted by `maskAnswer`. */
 const READS = oneOf(`PING|INFO|ROLE|TIME|LASTSAVE|DBSIZE|COMMAND
   (SLOWLOG|COMMANDLOG) (GET|LEN|HELP)
   LATENCY (LATEST|HISTORY|DOCTOR|GRAPH|HISTOGRAM|HELP)
@@ -50,7 +50,7 @@ const READS = oneOf(`PING|INFO|ROLE|TIME|LASTSAVE|DBSIZE|COMMAND
 
 const HASHES = oneOf('ACL (LIST|GETUSER)');
 
-/** Whatever policy or a person says. */
+/** Commands that are always forbidden, regardless of policy or approval. */
 const NEVER: readonly (readonly [RegExp, string])[] = [
   [oneOf('KEYS'), 'it walks over all keys, and nobody is served meanwhile'],
   [oneOf('MONITOR'), 'it shows all that clients send, and slows them down'],
@@ -70,7 +70,7 @@ const NEVER: readonly (readonly [RegExp, string])[] = [
   [oneOf('SHUTDOWN'), 'it can end a server without its data'],
 ];
 
-/** On one server, and not to be taken back unless more is known. */
+/** Default classification of a mutation, which affects one server and is assumed to be irreversible. */
 const changes = (node: Target | null): Mutation => ({
   ...UNKNOWN_MUTATION,
   ...(node !== null && { influence: { touches: [node], takesAway: [] } }),
@@ -78,7 +78,10 @@ const changes = (node: Target | null): Mutation => ({
 
 const HARMLESS = { reversible: true } as const;
 
-/** Only where nobody takes writes, which the precondition of the action says. */
+/**
+ * Classification of a failover. It is restorative only when no server accepts writes, which the action's precondition
+ * checks.
+ */
 const TAKES_OVER: Partial<Mutation> = {
   ...{ reversible: true, restorative: true, capacity: 'always' },
   influence: { touches: [], takesAway: [] },
@@ -94,7 +97,7 @@ const SECRET_SETTINGS = ['requirepass', 'masterauth', 'primaryauth', 'tls-key-fi
 const matchesSetting = (pattern: string, name: string): boolean =>
   pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
 
-/** Beside the settings themselves it shows passwords to whoever asks for them, or for all. */
+/** Classifies `CONFIG GET`, which reveals passwords if they are requested by name or by a broad pattern. */
 function configGet(patterns: readonly string[]): CommandClass {
   const isPlain = patterns.every((pattern) => /^[a-z-]+\*?$/i.test(pattern) && pattern.length > 3);
   const isSecret = patterns.some(
@@ -105,11 +108,14 @@ function configGet(patterns: readonly string[]): CommandClass {
   return isPlain && !isSecret ? READ : query('it may show passwords');
 }
 
-/** The settings that a repair puts back. Any other may cut clients off, or write files. */
+/**
+ * Classifies `CONFIG SET`. Only the settings that a repair restores count as reversible. Any other may cut clients off
+ * or write files.
+ */
 function configSet([name = '', ...rest]: readonly string[], node: Target | null): CommandClass {
   const setting = SETTINGS.find((one) => one === name.toLowerCase());
   if (rest.length !== 1 || !setting || node === null) return { ...changes(node), reversible: setting !== undefined };
-  // It restarts nothing and moves nothing: no trouble elsewhere has to be ruled out first.
+  // This restarts and moves nothing, so no upstream cause has to be ruled out first.
   return {
     kind: 'mutate',
     influence: { touches: [settingTarget({ name: node }, setting)], takesAway: [] },

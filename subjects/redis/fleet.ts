@@ -8,11 +8,14 @@ import { REDIS } from './subject.js';
 
 export interface FleetOptions {
   readonly name: string;
-  /** What runs its servers, on the hosts that can be asked, as far as it is known now. */
+  /** Returns the currently known services that run the servers, on hosts that Medic can access. */
   readonly units: () => readonly Service[];
 }
 
-/** A Redis that Medic did not make: its hosts have their own service managers, or cannot be asked. */
+/**
+ * Builds the subject for a Redis that Medic did not create. Its hosts have their own service managers or are not
+ * accessible.
+ */
 export function fleetRedis({ name, units }: FleetOptions): Subject<RedisPicture> {
   const manager = servicesManager(units);
   return {

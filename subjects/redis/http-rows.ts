@@ -2,7 +2,7 @@ import type { HttpCall } from '../../src/domain/diagnosis/query.js';
 import type { CommandClass, HttpRow } from '../../src/policy/row.js';
 import { classifyWords, wordsIn } from './commands.js';
 
-/** What our own client sends. The words of the command tell, not the method. */
+/** Classifiers for calls from Medic's own client. The command's words determine the class, not the HTTP method. */
 export const HTTP_ROWS: readonly HttpRow[] = (['GET', 'POST', 'PUT', 'DELETE'] as const).map((method) => ({
   ...{ api: 'redis', method, path: /^\// },
   classify,

@@ -4,7 +4,7 @@ import { answers, answersQuick, hasPrimary, takesClients } from './invariants/no
 import { slotsCovered } from './invariants/slots.js';
 import type { RedisPicture } from './picture.js';
 
-/** What has to hold of a Redis, whatever it is made of. */
+/** Health checks for any Redis topology. */
 export const INVARIANTS: readonly Invariant<RedisPicture>[] = [
   answers,
   hasPrimary,

@@ -7,7 +7,7 @@ import { sketchOf } from './onboarding/sketch.js';
 import { readAccess } from './open/access.js';
 import { REDIS_SETTINGS, type RedisSettings } from './settings.js';
 
-/** A Redis is met through any of its servers or Sentinels. */
+/** Onboards a Redis through any of its servers or Sentinels. */
 export const REDIS_ONBOARDING: Onboarding<RedisSettings> = {
   unreadable: 'MEDIC_SERVICE_UNREADABLE',
   fromCommandLine: (flags, env) => ({ redis: redisOf(flags, env) }),
@@ -24,10 +24,13 @@ export const REDIS_ONBOARDING: Onboarding<RedisSettings> = {
   examine,
 };
 
-/** Where `redis-cli` looks for a password, too. */
+/** The environment variable from which `redis-cli` also reads its password. */
 const PASSWORD = 'REDISCLI_AUTH';
 
-/** The user may stand in the address, its password never: everybody on the machine could read it there. */
+/**
+ * Builds the Redis settings from flags. The URL may contain the user but never the password, which any user on the
+ * machine could read from the command line.
+ */
 function redisOf({ value, ca, cert, key, serverName }: EntranceFlags, env: MeetDeps['env']): Given {
   const endpoints = value.split(',').map((text) => text.trim());
   const username = /^rediss?:\/\/([^:@/]+)@/.exec(endpoints[0] ?? '')?.[1];

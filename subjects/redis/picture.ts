@@ -4,49 +4,58 @@ import type { ProfileName } from '../../src/domain/profile.js';
 import type { Service } from '../shared/processes/manager.js';
 import type { ProcessStatus } from '../shared/processes/status.js';
 
-/** What is known of a Redis, or a Valkey, at one moment: one server, a primary with replicas, with Sentinels, or a cluster. */
+/**
+ * The state of a Redis or Valkey deployment at one moment. It may be a single server, a primary with replicas and
+ * optional Sentinels, or a cluster.
+ */
 export interface RedisPicture {
   readonly at: Instant;
   readonly profile: ProfileName;
   readonly servers: readonly Server[];
   readonly sentinels: readonly Sentinel[];
-  /** `null`: it is no Redis Cluster. */
+  /** `null` if this is not a Redis Cluster. */
   readonly cluster: Reading<ClusterState> | null;
-  /** What runs its servers, on hosts that can be asked. Absent: nobody knows. */
+  /** The services that run the servers, on hosts that Medic can access. Omitted if unknown. */
   readonly units?: readonly Service[];
-  /** This machine was too busy to tell whether others are slow. Absent: it was not. */
+  /** Set if Medic's own machine was too busy to tell whether servers are slow. */
   readonly busy?: string;
 }
 
-/** A server that holds data, whatever its role. */
+/** A server that holds data, in any role. */
 export interface Server {
   readonly name: Target;
-  /** `host:port`, where we ask it. */
+  /** The `host:port` at which Medic queries the server. */
   readonly address: string;
-  /** The servers that hold the same data have the same one: the name of the first that was known as their primary. */
+  /**
+   * Name of the replica set, shared by all servers that hold the same data. It is the name of their first known
+   * primary.
+   */
   readonly set: Target;
   readonly reach: Reading<Reach>;
   readonly info: Reading<ServerInfo>;
-  /** What it said when it last said something; `null`: it never did. */
+  /** The last `INFO` that the server reported, or `null` if it has never responded. */
   readonly before: ServerInfo | null;
-  /** What its counters did lately; `null`: they were read once. */
+  /** Recent counter increases, or `null` if the counters have been read only once. */
   readonly lately: Lately | null;
-  /** By `CONFIG GET`, which some servers refuse. The last known ones stay while it is silent. */
+  /**
+   * Settings from `CONFIG GET`, which some servers refuse. The last known values are kept while the server is not
+   * responding.
+   */
   readonly settings: Reading<Settings>;
-  /** Settings that changed while Medic watched, the latest change of each. */
+  /** Settings that changed while Medic was monitoring, with the latest change of each. */
   readonly changes: readonly SettingChange[];
   readonly witness: Reading<ProcessStatus>;
 }
 
-/** How our client was met. */
+/** The result of contacting a node with Medic's client. */
 export type Reach =
-  /** `usualMs`: the quickest answer so far. */
+  /** The node responds. `usualMs` is its fastest response time so far. */
   | { readonly kind: 'answers'; readonly ms: number; readonly usualMs: number }
-  /** It is there and refuses us: a wrong password, too many clients. */
+  /** The node is up but rejects Medic, for example because of a wrong password or too many clients. */
   | { readonly kind: 'refuses'; readonly why: string }
   | { readonly kind: 'silent'; readonly why: string; readonly since: Instant };
 
-/** What `INFO` says. */
+/** Parsed `INFO` output. */
 export interface ServerInfo {
   readonly software: 'redis' | 'valkey';
   readonly version: string;
@@ -54,39 +63,39 @@ export interface ServerInfo {
   readonly role: 'primary' | 'replica';
   readonly isLoading: boolean;
   readonly keys: number;
-  /** Of them, those that go by themselves. */
+  /** Number of keys that have an expiry. */
   readonly expiring: number;
-  /** Of a replica. */
+  /** The link to the primary, if this server is a replica. */
   readonly primary: PrimaryLink | null;
-  /** Of a primary. */
+  /** The connected replicas, if this server is a primary. */
   readonly replicas: readonly ReplicaLink[];
   readonly memory: { readonly usedBytes: number; readonly maxBytes: number; readonly policy: string };
   readonly clients: { readonly connected: number; readonly max: number | null };
   readonly persistence: Persistence;
   readonly counts: Counts;
-  /** Replicas that are close enough for `min-replicas-to-write`; `null`: it is not set. */
+  /** Number of replicas that count towards `min-replicas-to-write`, or `null` if that is not set. */
   readonly goodReplicas: number | null;
 }
 
-/** A replica's way to its primary. */
+/** A replica's link to its primary. */
 export interface PrimaryLink {
   readonly address: string;
   readonly isUp: boolean;
   readonly isSyncing: boolean;
-  /** Since it last heard of it; `null`: the link was never up. */
+  /** Seconds since the last contact with the primary, or `null` if the link was never up. */
   readonly silentS: number | null;
-  /** How much of the stream it has. */
+  /** The replica's offset in the replication stream. */
   readonly offset: number;
 }
 
 /** A replica as its primary sees it. */
 export interface ReplicaLink {
   readonly address: string;
-  /** `online`, `wait_bgsave`, `send_bulk` */
+  /** The replication state, such as `online`, `wait_bgsave` or `send_bulk`. */
   readonly state: string;
-  /** Since its last acknowledgement. */
+  /** Seconds since the replica's last acknowledgement. */
   readonly lagS: number;
-  /** How much of the stream it has not acknowledged. */
+  /** Bytes of the replication stream that the replica has not acknowledged. */
   readonly behindBytes: number;
 }
 
@@ -96,25 +105,28 @@ export interface Persistence {
   readonly isAofFailing: boolean;
 }
 
-/** Counted since the start of its process. */
+/** Counters since the server process started. */
 export interface Counts {
   readonly evictedKeys: number;
   readonly rejectedClients: number;
   readonly fullSyncs: number;
-  /** Refused commands, by the first word of the error. */
+  /** Number of rejected commands, by error prefix. */
   readonly refused: Readonly<Record<Refusal, number>>;
 }
 
 export const REFUSALS = ['OOM', 'MISCONF', 'NOREPLICAS', 'READONLY'] as const;
 export type Refusal = (typeof REFUSALS)[number];
 
-/** By how much counters rose. */
+/** Recent increases of the counters. */
 export interface Lately extends Omit<Counts, 'fullSyncs'> {
-  /** Within a longer time than the others, as each takes its time. */
+  /** Measured over a longer window than the other counters, because each full sync takes a while. */
   readonly fullSyncs: number;
 }
 
-/** Settings that a repair may have to put back, and those that say what a restart brings back; as `CONFIG GET` has them. */
+/**
+ * Settings that a repair may have to restore or that determine which data survives a restart, as returned by `CONFIG
+ * GET`.
+ */
 export type Settings = Readonly<Partial<Record<SettingName, string>>>;
 
 export const SETTINGS = [
@@ -146,26 +158,26 @@ export interface Sentinel {
   readonly witness: Reading<ProcessStatus>;
 }
 
-/** A set of servers as one Sentinel sees it. */
+/** A replica set as one Sentinel sees it. */
 export interface Watched {
-  /** `mymaster` */
+  /** The Sentinel's name for the set, such as `mymaster`. */
   readonly name: string;
   readonly set: Target;
-  /** Of whom it takes for the primary. */
+  /** The server that the Sentinel considers the primary. */
   readonly primary: Target;
-  /** `master`, `s_down`, `o_down`, `failover_in_progress` */
+  /** Sentinel flags, such as `master`, `s_down`, `o_down` and `failover_in_progress`. */
   readonly flags: readonly string[];
   readonly quorum: number;
   readonly others: number;
   readonly replicas: number;
-  /** After so much silence it takes the primary for dead. */
+  /** Time without a response after which the Sentinel considers the primary down. */
   readonly downAfterMs: number;
   readonly failoverTimeoutMs: number;
 }
 
 export interface ClusterState {
   readonly isOk: boolean;
-  /** Of 16384. */
+  /** Number of the 16384 slots that have no working owner. */
   readonly uncoveredSlots: number;
   readonly nodes: readonly ClusterNode[];
 }
@@ -174,7 +186,7 @@ export interface ClusterNode {
   readonly id: string;
   readonly address: string;
   readonly role: 'primary' | 'replica';
-  /** Of a replica. */
+  /** ID of the primary, if this node is a replica. */
   readonly primaryId: string | null;
   readonly isFailing: boolean;
   readonly slots: number;

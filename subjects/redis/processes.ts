@@ -11,14 +11,14 @@ import {
 import { createSystemd } from '../shared/processes/systemd.js';
 import type { RedisPicture } from './picture.js';
 
-/** What to type on the host of a server, or what one would type there if it could be reached. */
+/** Returns the shell commands for a server's process, or placeholders if its host is not accessible. */
 export const processOf = (picture: RedisPicture, node: Target): ProcessCommands =>
   managerOf(picture).commands(node) ?? outOfReach(node);
 
-/** What runs the servers of this picture. */
+/** Returns the process manager for the servers in this cluster state. */
 export const managerOf = ({ units }: RedisPicture): ProcessManager => (units ? servicesManager(() => units) : LABCTL);
 
-/** What runs the servers of a Redis that Medic did not make. */
+/** Creates the process manager for a Redis that Medic did not create. */
 export const servicesManager = (services: () => readonly Service[]): ProcessManager =>
   together([
     createSystemd({
@@ -31,7 +31,7 @@ export const servicesManager = (services: () => readonly Service[]): ProcessMana
 
 const PROGRAMS = ['redis-server', 'redis-sentinel', 'valkey-server', 'valkey-sentinel'] as const;
 
-/** What a playbook may be told of a server: where it runs, as what, and where it listens. */
+/** Returns a server's playbook parameters, which are its host, unit and listen address. */
 export function parametersOf({ units = [], servers, sentinels }: RedisPicture, node: Target): Record<string, string> {
   const unit = units.find((one) => one.node === node);
   const address = [...servers, ...sentinels].find(({ name }) => name === node)?.address;

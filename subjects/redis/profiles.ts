@@ -2,15 +2,18 @@ import type { ProfileName, WatchTimes } from '../../src/domain/profile.js';
 
 const minutes = (n: number) => n * 60_000;
 
-/** Beyond these something is wrong; ms unless the name says otherwise. */
+/** Thresholds above which a health check fails. Values are in milliseconds unless the name says otherwise. */
 export interface RedisLimits {
-  /** A replica that is further behind in time does not keep up. */
+  /** Maximum replica lag, in seconds. */
   readonly lagS: number;
-  /** Answers may take so much longer than the quickest one. */
+  /** Maximum extra latency compared with the fastest response. */
   readonly slowerMs: number;
-  /** After a Sentinel has taken a primary for dead, another one serves within this time, or none will. */
+  /**
+   * Time allowed for a new primary to take over after a Sentinel marks the old one as down. After that, the failover is
+   * assumed to have failed.
+   */
   readonly failoverMs: number;
-  /** Full resynchronisations of one replica within `60` samples: more are a row without an end. */
+  /** Maximum number of full syncs per replica within 60 samples. More indicate a resync loop. */
   readonly fullSyncs: number;
 }
 
@@ -19,7 +22,7 @@ export interface Profile {
   readonly limits: RedisLimits;
 }
 
-/** `fast`: for a lab whose Sentinels are told to be quick. */
+/** Timing profiles. `fast` is for a lab whose Sentinels are configured to fail over quickly. */
 export const PROFILES: Readonly<Record<ProfileName, Profile>> = {
   real: {
     watch: {

@@ -1,4 +1,4 @@
-/** What one has to know of Redis to reason about a picture of it. */
+/** Background that a model needs in order to reason about the state of a Redis. */
 export const PROMPT_CONTEXT = `A Redis (or Valkey) keeps its data in memory. One primary takes writes; replicas follow it, and lose what they hold when it
 comes back with less. Sentinels, or the nodes of a Redis Cluster, let a replica take over when a primary is silent.
 

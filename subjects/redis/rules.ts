@@ -21,7 +21,7 @@ const rule = (name: string, invariants: readonly string[], suspects: Rule['suspe
   suspects,
 });
 
-/** The first rule that matches is followed. */
+/** The diagnosis rules. The first match is used. */
 export const RULES: readonly Rule[] = [
   rule('node-silent', ['answers', 'has-primary'], nodeSuspects),
   rule('slots-uncovered', ['slots-covered'], slotSuspects),
@@ -32,10 +32,12 @@ export const RULES: readonly Rule[] = [
   rule('slow', ['answers-quick'], slowSuspects),
 ];
 
-/** Changes whenever a rule, a look or a confidence changes. */
+/** Changes whenever a rule, a query or a confidence value changes. */
 export const RULES_VERSION = 'redis-rules-5';
 
-/** In the order of the invariants, whatever the order of the violations. */
+/**
+ * Returns the first violation's target, in the order of the listed health checks rather than that of the violations.
+ */
 function targetOf(violations: readonly Violation[], invariants: readonly string[]): Target | null {
   for (const name of invariants) {
     const found = violations.find(({ invariant, target }) => invariant === name && target !== null);
@@ -44,7 +46,10 @@ function targetOf(violations: readonly Violation[], invariants: readonly string[
   return null;
 }
 
-/** `Subject.firstLooks`: what tells the suspects of the first rule that matches apart, each once. */
+/**
+ * Implements `Subject.firstLooks`. Returns the distinct queries that distinguish the candidate causes of the first
+ * matching rule.
+ */
 export function firstLooks(violations: readonly Violation[], picture: RedisPicture): readonly Call[] {
   for (const { matches, suspects } of RULES) {
     const target = matches(violations);

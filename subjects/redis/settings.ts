@@ -10,11 +10,11 @@ const Login = { username: z.string().min(1).optional(), password: SecretSource.o
 
 const Redis = z
   .strictObject({
-    /** Servers or Sentinels; some are enough. */
+    /** Addresses of servers or Sentinels. A subset is enough. */
     endpoints: z.array(z.string().refine(isEndpoint, { error: ENDPOINT })).min(1),
     ...Login,
     tls: tlsSettings('a Redis').optional(),
-    /** Where Sentinels have another login than servers. */
+    /** The Sentinel login, if it differs from that of the servers. */
     sentinel: z.strictObject(Login).describe('a login').optional(),
   })
   .describe('a Redis')
@@ -24,17 +24,20 @@ const Redis = z
     endpoints: endpoints.map(addressIn),
   }));
 
-/** What a subject of type `redis` says in medic.yaml beside what all say. */
+/** The medic.yaml settings specific to subjects of type `redis`. */
 export const REDIS_SETTINGS = { redis: Redis };
 
 export interface RedisSettings extends SubjectSettings {
   readonly redis: z.infer<typeof Redis>;
 }
 
-/** As `redis-cli` and most configurations have them, `10.0.1.4:6379` and `10.0.1.4` are enough. */
+/**
+ * Adds the `redis://` scheme if it is missing, so that `10.0.1.4:6379` and `10.0.1.4` work as they do in `redis-cli`
+ * and most configurations.
+ */
 const urlOf = (text: string): string => (text.includes('://') ? text : `redis://${text}`);
 
-/** A password in an address would be a secret in the file. */
+/** Validates an endpoint. Credentials are rejected, because a password in the URL would put a secret in the file. */
 function isEndpoint(text: string): boolean {
   if (!URL.canParse(urlOf(text))) return false;
   const { protocol, hostname, username, password, pathname, search } = new URL(urlOf(text));

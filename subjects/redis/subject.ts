@@ -17,7 +17,7 @@ import { describeAnswerOf } from './rules/describe-answer.js';
 import { maskAnswer } from './rules/mask-answer.js';
 import { firstLooks, RULES, RULES_VERSION } from './rules.js';
 
-/** Redis and Valkey: a server alone, with replicas, with Sentinels, or a cluster. */
+/** The subject for Redis and Valkey. Supports a single server, replicas, Sentinels and Redis Cluster. */
 export const REDIS: Subject<RedisPicture> = {
   name: 'redis',
   invariants: INVARIANTS,

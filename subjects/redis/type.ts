@@ -3,7 +3,7 @@ import type { RedisPicture } from './picture.js';
 import { PROFILES } from './profiles.js';
 import type { RedisSettings } from './settings.js';
 
-/** Redis and Valkey as the core knows them. */
+/** The subject type for Redis and Valkey. */
 export const REDIS_TYPE: SubjectType<RedisSettings> = {
   name: 'redis',
   title: 'Redis',

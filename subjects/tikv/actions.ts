@@ -10,7 +10,7 @@ import { startPdMember, startStore } from './actions/start-node.js';
 import { restoreLeaderWeight } from './actions/weights.js';
 import type { TikvPicture } from './picture.js';
 
-/** What Medic may do to a TiKV cluster. */
+/** Actions that Medic can take on a TiKV cluster. */
 export const ACTIONS: readonly Action<TikvPicture>[] = [
   startStore,
   resumeProcess,

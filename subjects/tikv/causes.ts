@@ -29,7 +29,7 @@ import type { TikvPicture } from './picture.js';
 
 type Picture = TikvPicture;
 
-/** The names of {@link CAUSES}; closed. */
+/** The closed set of names in {@link CAUSES}. */
 export type CauseName =
   | 'process-dead'
   | 'process-frozen'
@@ -193,7 +193,9 @@ const schedulingStopped: CauseClass<Picture> = {
   isGone: (picture) => allOf(pdServes(picture), ...majorityRunsIfAsked(picture), schedulesFreely(picture)),
 };
 
-/** The closed list. A cause is gone only when PD, and the ports and hosts that Medic has access to, all agree. */
+/**
+ * The closed list of causes. A cause is resolved only when PD and all the ports and hosts that Medic can access agree.
+ */
 export const CAUSES: readonly CauseClass<Picture>[] = [
   processDead,
   processFrozen,
@@ -219,8 +221,8 @@ export const CAUSES: readonly CauseClass<Picture>[] = [
 ];
 
 /**
- * What shows elsewhere as slowness, uneven leaders or missing copies, so that healthy stores look too few or too busy. A
- * store that was stopped by request and a PD without quorum are told by the same looks.
+ * Causes that appear elsewhere as slowness, leader imbalance or missing replicas, so that the healthy stores seem too
+ * few or too busy. The same queries also detect a store that was stopped on request and a PD without quorum.
  */
 export const UPSTREAM: readonly CauseName[] = ['process-dead', 'process-frozen', 'link-loss', 'pd-stale'];
 
@@ -229,7 +231,10 @@ const runsAndResponds = (picture: Picture, node: Target): readonly Judged[] => [
   ...ifAvailable(reachOf(picture, node), portAnswers(picture, node)),
 ];
 
-/** PD's own quorum is enough when Medic lacks access to the host of any member. */
+/**
+ * Checks that the hosts report a running majority of PD. Skipped if Medic lacks access to any member's host, in which
+ * case PD's own quorum is enough.
+ */
 const majorityRunsIfAsked = (picture: Picture): readonly Judged[] =>
   picture.vitals.pd.some(({ witness }) => isUnavailable(witness)) ? [] : [majorityRuns(picture)];
 
@@ -249,7 +254,10 @@ function storeKeepsPace(picture: Picture, store: Target): Judged {
   );
 }
 
-/** PD goes on calling a dead store Up for a while, so the heartbeat has to come from the process that runs now. */
+/**
+ * Checks that a restarted store is serving. PD keeps reporting a dead store as Up for a while, so the heartbeat must
+ * come from the current process.
+ */
 function storeServesAgain(picture: Picture, store: Target): Judged {
   return allOf(storeServes(picture, store), ...ifAvailable(witnessOf(picture, store), heardSinceStart(picture, store)));
 }

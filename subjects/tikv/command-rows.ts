@@ -1,7 +1,10 @@
 import type { CommandRow } from '../../src/policy/row.js';
 import { ASKING_TOOLS } from './tools.js';
 
-/** The tools of the service: what only asks, and what nobody but a person runs, by hand. What starts and stops nodes is known by whoever runs them. */
+/**
+ * Classifiers for the TiKV and PD tools, which are either read-only or may only be run manually by an operator.
+ * Commands that start and stop nodes are classified by the process manager.
+ */
 export const TOOL_ROWS: readonly CommandRow[] = [
   ...ASKING_TOOLS,
   byHandOnly('pd-recover', 'it rewrites the identity of the PD group'),

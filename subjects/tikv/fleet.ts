@@ -10,22 +10,25 @@ import { servicesManager } from './processes.js';
 import { describeAnswerOf } from './rules/describe-answer.js';
 import { TIKV } from './subject.js';
 
-/** Where a lab has its own clients to tell of trouble, these signs do in a cluster of somebody else. */
+/**
+ * Health checks that open tickets in an external cluster. In a lab, the lab's own clients report such problems instead.
+ */
 const FILE_HERE: readonly string[] = ['peers-fast', 'answers-quick', 'store-not-slow', 'store-serves'];
 
 export interface FleetOptions {
   readonly name: string;
-  /** What runs its nodes, on the hosts that can be asked, as far as it is known now. */
+  /** Returns the currently known services that run the nodes on accessible hosts. */
   readonly units: () => readonly Service[];
-  /** Names of those hosts. */
+  /** Names of the accessible hosts. */
   readonly hosts: readonly string[];
-  /** Somebody tells how its clients are served. */
+  /** True if a source of client metrics is configured. */
   readonly hasClients?: boolean;
 }
 
 /**
- * A cluster that Medic did not make. Of a node whose unit is known its host is asked; looks at any other host stay on the
- * board, so that everybody sees what would have decided, and are answered with what is missing.
+ * Creates the subject for a cluster that Medic did not create. Medic queries a node's host if the node's unit is known.
+ * Queries for other hosts stay listed with the hypotheses, so that readers can see what would have been decisive. Their
+ * result explains what is missing.
  */
 export function fleetTikv({ name, units, hosts, hasClients = false }: FleetOptions): Subject<TikvPicture> {
   const manager = servicesManager(units);
@@ -52,10 +55,13 @@ const SOME_HOSTS = `- Each node runs as a unit of systemd on its host (\`tikv-20
   are units are files below the folder of their deployment. Hosts that are not listed cannot be asked. Keys of this cluster are
   neither written nor read.`;
 
-/** A cluster that is not ours gets none of our own writes and reads: it is judged by what its clients tell, if they do. */
+/**
+ * Adapts a health check to an external cluster. Medic sends no probe reads or writes to such a cluster and relies on
+ * client metrics, if there are any.
+ */
 function inFleet(invariant: Invariant<TikvPicture>, hasClients: boolean): Invariant<TikvPicture> {
   if (invariant.name === 'probe-ok') return { ...invariant, use: hasClients ? 'files' : 'evidence' };
-  // So does this one, and no busy machine fills a disk.
+  // Low disk space also opens a ticket here. An overloaded machine cannot cause it.
   if (invariant.name === 'store-has-space') return { ...invariant, use: 'files' };
   return FILE_HERE.includes(invariant.name) ? { ...inTime(invariant), use: 'files' } : invariant;
 }

@@ -2,17 +2,20 @@ import type { HttpCall } from '../../src/domain/diagnosis/query.js';
 import type { CommandClass, HttpRow, Influence } from '../../src/policy/row.js';
 
 /*
- * PD's and TiKV's HTTP by method and path. The first row that fits wins. What no row knows counts as a mutation of
- * unknown reach. Paths come as the caller wrote them, so a path that could be read in two ways is refused first.
+ * Classifiers for the PD and TiKV HTTP APIs, by method and path. The first match wins. An unmatched request counts as a
+ * mutation of unknown scope. Paths are not normalized, so ambiguous paths are refused first.
  */
 
 const V1 = '^/pd/api/v1';
 const READ: CommandClass = { kind: 'read' };
 
-/** Everything: nothing narrower can be said of what PD will move. */
+/** Affects the whole cluster, because there is no way to predict what PD will move. */
 const CLUSTER: Influence = { touches: ['cluster'], takesAway: [] };
 
-/** A store by its id: PD's HTTP does not know our names, so it lies within no cause and needs a person. */
+/**
+ * Names the store in the path by its ID. PD's API does not use Medic's store names, so the target is outside the scope
+ * of any cause and the call needs approval.
+ */
 const storeOf = ({ path }: HttpCall): string => `store-${/\/store\/(\d+)/.exec(path)?.[1] ?? 'unknown'}`;
 
 export const HTTP_ROWS: readonly HttpRow[] = [
@@ -33,7 +36,7 @@ export const HTTP_ROWS: readonly HttpRow[] = [
   },
   { api: 'tikv-status', method: 'GET', path: /^\//, classify: () => READ },
 
-  // Last resorts: a wrong call loses data or the identity of the group.
+  // Last-resort operations. A wrong call loses data or the PD group's identity.
   byHand('pd', 'POST', re('/admin/'), 'it changes what PD knows of regions, ids or time'),
   byHand('pd', 'DELETE', re('/admin/'), 'it makes PD forget regions'),
   byHand('pd', 'DELETE', re('/members/'), 'a removed PD member refuses to come back on its data'),
@@ -81,7 +84,7 @@ function mutation(
   return { api: 'pd', method, path: re(path), classify: () => answer };
 }
 
-/** PD moves leaders or replicas because of it, or no longer moves them. */
+/** Marks a call as affecting capacity, because it makes PD start or stop moving leaders or replicas. */
 function moves(row: HttpRow): HttpRow {
   const classify: HttpRow['classify'] = (call) => {
     const verdict = row.classify(call);
@@ -90,7 +93,10 @@ function moves(row: HttpRow): HttpRow {
   return { ...row, classify };
 }
 
-/** Cancelling works only until the data has moved, which takes seconds where there is little of it. */
+/**
+ * Classifies a store removal as irreversible. It can be cancelled only until the data has moved, which takes seconds on
+ * a small store.
+ */
 function removeStore(call: HttpCall): CommandClass {
   if (call.path.includes('?'))
     return { kind: 'forbidden', reason: 'a forced removal is final: a person does that, by hand' };
@@ -104,7 +110,10 @@ function removeStore(call: HttpCall): CommandClass {
   };
 }
 
-/** `Up` cancels a removal and takes nothing away; every other state begins one. */
+/**
+ * Classifies a store state change. `Up` cancels a removal and takes nothing out of service. Any other state starts a
+ * removal.
+ */
 function setState(call: HttpCall): CommandClass {
   const store = storeOf(call);
   const cancels = call.path.endsWith('?state=Up');
@@ -119,7 +128,8 @@ function setState(call: HttpCall): CommandClass {
 }
 
 /**
- * Any setting by its name. The cluster version is one of them and cannot be taken back; what cannot be read may be it.
+ * Classifies a change to any named setting. Setting the cluster version is forbidden because it cannot be rolled back.
+ * An unparsable body might set it, so it counts as irreversible.
  */
 function setConfig({ body }: HttpCall): CommandClass {
   const names = settingNames(body);
@@ -148,7 +158,7 @@ function changeStore(call: HttpCall): CommandClass {
   };
 }
 
-/** gRPC stops while `/status` goes on to answer: for its clients the store is gone. */
+/** Classifies a gRPC pause. `/status` keeps responding, but the store is unavailable to its clients. */
 function pauseStore({ node = 'cluster' }: HttpCall): CommandClass {
   return {
     kind: 'mutate',

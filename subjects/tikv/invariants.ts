@@ -15,7 +15,10 @@ import { answersQuick, leadersFast, leadersStay, peersFast, storeNotSlow } from 
 import { storeReachable, storeServes, storeUp } from './invariants/stores.js';
 import type { TikvPicture } from './picture.js';
 
-/** What has to hold of a TiKV cluster. The `evidence` ones file nothing until a loaded soak without them is on record. */
+/**
+ * Health checks for a TiKV cluster. The `evidence` checks open no tickets until a recorded soak test under load shows
+ * that they do not fire.
+ */
 export const INVARIANTS: readonly Invariant<TikvPicture>[] = [
   ...[
     storeReachable,

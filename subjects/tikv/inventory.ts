@@ -1,28 +1,32 @@
 import type { Target } from '../../src/domain/ids.js';
 import { addressOf } from '../../src/subject/address.js';
 
-/** Where the parts of one cluster are. The only source of endpoints: a reasoner names members, never addresses. */
+/**
+ * Addresses of a cluster's members. This is the only source of endpoints. A reasoner names members, never addresses.
+ */
 export interface TikvInventory {
   readonly subject: 'tikv';
   readonly pd: readonly { readonly name: string; readonly clientUrl: string }[];
   readonly stores: readonly InventoryStore[];
 }
 
-/** A store is who its id says; name and addresses may change under it, and may have been another's. */
+/** A store, identified by its ID. Its name and addresses can change, and may have belonged to another store. */
 export interface InventoryStore {
   readonly name: string;
-  /** `host:port` of the client port, as the store told PD. */
+  /** `host:port` of the client port, as the store advertises it to PD. */
   readonly address: string;
   readonly statusAddress: string;
-  /** Absent: a TiKV. */
+  /** If omitted, the store is a TiKV store. */
   readonly engine?: 'tiflash';
-  /** In PD. Absent in a lab, where names are given, and in what 0.1 had stored. */
+  /** Store ID in PD. Omitted in a lab, where names are fixed, and in data stored by version 0.1. */
   readonly id?: string;
 }
 
 /**
- * The node that others know by an address: by its name, its id, by one of its ports, or, when only the port differs, as the only
- * node of its host. `null`: none, or several could be meant.
+ * Finds the node that an external address refers to. Matches by name, ID or either port. If only the port differs,
+ * matches the only node on that host.
+ *
+ * @returns `null` if no node or several nodes match.
  */
 export function nodeAt({ pd, stores }: TikvInventory, address: string): Target | null {
   const nodes = [
@@ -41,7 +45,7 @@ export function nodeAt({ pd, stores }: TikvInventory, address: string): Target |
   return there.length === 1 ? (there[0]?.name ?? null) : null;
 }
 
-/** API names by the `host:port` that answers for them. */
+/** Maps each `host:port` to the name of the API that it serves. */
 export const endpointsOf = ({ pd, stores }: TikvInventory): Record<string, string> =>
   Object.fromEntries([
     ...pd.map((member) => [new URL(member.clientUrl).host, 'pd']),

@@ -14,7 +14,7 @@ import { readAccess } from './open/access.js';
 import { PROFILES } from './profiles.js';
 import { TIKV_SETTINGS, type TikvSettings } from './settings.js';
 
-/** A cluster is met through its PD, or known from what TiUP keeps of it. */
+/** Onboards a cluster by querying its PD or by reading TiUP's metadata. */
 export const TIKV_ONBOARDING: Onboarding<TikvSettings> = {
   unreadable: 'MEDIC_PD_UNREADABLE',
   fromCommandLine: (flags) => ({ pd: pdOf(flags) }),
@@ -40,7 +40,11 @@ export const TIKV_ONBOARDING: Onboarding<TikvSettings> = {
   examine: (settings, { env, now }) => clusterFindings(settings, { access: ({ pd }) => readAccess(pd, env), now }),
 };
 
-/** One look at who is there. Throws `MEDIC_SECRET_MISSING`, `MEDIC_TLS_UNUSABLE`. */
+/**
+ * Discovers the cluster's members once.
+ *
+ * @throws MedicError `MEDIC_SECRET_MISSING` or `MEDIC_TLS_UNUSABLE`.
+ */
 async function lookAt(
   { pd, hosts }: Pick<TikvSettings, 'pd' | 'hosts'>,
   { env, now }: MeetDeps,
@@ -60,7 +64,7 @@ function wordsFor({ clusterId, inventory, versions }: Discovered): string {
   return `cluster ${clusterId}, ${versions.pd.join(' and ')}, ${sizes}`;
 }
 
-/** `--pd` takes several addresses with commas between them, as `pd-ctl` does. */
+/** `--pd` accepts comma-separated addresses, as `pd-ctl` does. */
 function pdOf({ value, serverName, ...flags }: EntranceFlags): Record<string, unknown> {
   const tls = { ...sourcesOf(flags), ...(serverName ? { serverName } : {}) };
   const endpoints = value.split(',').map((text) => text.trim());

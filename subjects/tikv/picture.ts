@@ -5,62 +5,70 @@ import type { HostState } from '../shared/host-diagnostics/state.js';
 import type { Service } from '../shared/processes/manager.js';
 import type { ProcessStatus } from '../shared/processes/status.js';
 
-/** Everything known of a TiKV cluster at one moment. Plain JSON: it is stored as the body of its evidence. */
+/**
+ * Everything known about a TiKV cluster at one moment. It is plain JSON, because it is stored as the body of an
+ * evidence record.
+ */
 export interface TikvPicture {
-  /** When the looking began; ages are counted to here. */
+  /** Start time of the observation. Ages are measured relative to it. */
   readonly at: Instant;
-  /** Whose thresholds apply. */
+  /** The profile whose thresholds apply. */
   readonly profile: ProfileName;
   readonly vitals: Vitals;
-  /** A gap unless it was asked for: asking PD for all regions is too heavy for each sample. */
+  /** Missing unless requested, because fetching all regions from PD is too expensive for every sample. */
   readonly placement: Reading<Placement>;
-  /** Of a cluster that Medic did not make: what runs its nodes, on the hosts that can be asked. Absent: it is a lab. */
+  /** The services that run an external cluster's nodes on accessible hosts. Omitted for a lab. */
   readonly units?: readonly Service[];
-  /** What stands in the way on those hosts, by their names. For tickets only; absent: they were not asked. */
+  /**
+   * Fault inspection results for those hosts, by host name. Collected only for tickets, and omitted if the hosts were
+   * not queried.
+   */
   readonly hosts?: Readonly<Record<string, Reading<HostState>>>;
   /**
-   * Why the cluster itself may be late, in words: it runs on this machine, which is too busy, and nothing of it is down. Absent:
-   * what it says counts.
+   * Explains why the cluster itself may be lagging. Set if it runs on this machine, the machine is overloaded, and no
+   * node is down. If omitted, the cluster's readings are trusted.
    */
   readonly late?: string;
 }
 
-/** What each sample asks for. */
+/** The data that every sample collects. */
 export interface Vitals {
-  /** One per member of the inventory. */
+  /** One entry per PD member in the inventory. */
   readonly pd: readonly PdMember[];
-  /** As the PD leader tells it; a gap when no member could ask a leader. */
+  /** Leadership as the PD leader reports it. Missing if no member could reach a leader. */
   readonly leadership: Reading<PdLeadership>;
   /** Present when PD reports another cluster ID than the one that Medic first saw. */
   readonly clusterIdChange?: { readonly expected: string; readonly found: string };
-  /** One per store of the inventory, then those that only PD knows. */
+  /** One entry per store in the inventory, followed by stores that only PD knows. */
   readonly stores: readonly Store[];
   readonly regions: Regions;
   readonly probe: Reading<Probe>;
-  /** By the store that serves them. Absent: nobody is known who could tell. */
+  /** Client metrics by serving store. Omitted if no source of client metrics is configured. */
   readonly clients?: Reading<Clients>;
   readonly scheduling: Scheduling;
   readonly trends: Trends;
 }
 
-/** What PD is told to do with leaders and replicas. Each part is a gap of its own where PD does not answer it. */
+/**
+ * PD's scheduler configuration for leaders and replicas. Each part is missing individually if PD does not return it.
+ */
 export interface Scheduling {
   /** Names of the schedulers that exist, paused ones included. */
   readonly schedulers: Reading<readonly string[]>;
   readonly paused: Reading<readonly string[]>;
   readonly limits: Reading<ScheduleLimits>;
-  /** Ids of the stores that the evict and grant schedulers hold, by scheduler. */
+  /** IDs of the stores that the evict and grant schedulers apply to, by scheduler. */
   readonly held: Reading<Readonly<Record<string, readonly string[]>>>;
-  /** How many copies there are, and where; absent in evidence of 0.1. */
+  /** Replica counts and placement constraints. Omitted in evidence from version 0.1. */
   readonly copies?: Reading<CopyRules>;
 }
 
-/** What placement rules, or `max-replicas` where there are none, ask for. */
+/** The requirements of the placement rules, or of `max-replicas` if there are no rules. */
 export interface CopyRules {
-  /** Of the range with the fewest, and with the most: 1 means that a store takes with it what it holds. */
+  /** Voter counts of the key ranges with the fewest and the most voters. With 1, losing a store loses its data. */
   readonly fewestVoters: number;
   readonly mostVoters: number;
-  /** The labels that let a store lead something, each set once; an empty set lets every store. */
+  /** The distinct sets of label constraints that allow a store to be a leader. An empty set allows every store. */
   readonly leadersOn: readonly (readonly LabelConstraint[])[];
 }
 
@@ -72,44 +80,64 @@ export interface LabelConstraint {
 }
 
 export interface ScheduleLimits {
-  /** PD's `leader-schedule-limit`: transfers of leaders at the same time; 0 stops them, graceful stops included. */
+  /**
+   * PD's `leader-schedule-limit`, the maximum number of concurrent leader transfers. 0 stops all transfers, including
+   * those for graceful stops.
+   */
   readonly leaders: number;
   /** PD's `halt-scheduling`. */
   readonly halted: boolean;
-  /** PD's `region-schedule-limit` and `replica-schedule-limit`; `null`: PD left it out. */
+  /** PD's `region-schedule-limit` and `replica-schedule-limit`. `null` if PD omitted the value. */
   readonly regions: number | null;
   readonly replicas: number | null;
-  /** Peers that a store may take and give away in a minute, by the store's id. */
+  /** Number of peers that a store may add and remove per minute, by store ID. */
   readonly stores: Readonly<Record<string, { readonly 'add-peer': number; readonly 'remove-peer': number }>>;
 }
 
-/** What only somebody who goes on watching can tell; gaps at the first look. Silence is counted from looks of our own. */
+/**
+ * Data that requires continuous monitoring, and so is missing in the first observation. Unresponsive periods are
+ * measured from Medic's own polls.
+ */
 export interface Trends {
-  /** Scores that rose under our eyes and stand, or did within a region heartbeat. What was high before is not listed. */
+  /**
+   * Scores that rose while Medic was monitoring and are still elevated, or were within the last region heartbeat
+   * interval. Scores that were already high are not listed.
+   */
   readonly rises: Reading<readonly ScoreRise[]>;
-  /** The most leaders PD counted on each store within the last region heartbeat, under this PD leader. */
+  /**
+   * Highest leader count that the current PD leader reported for each store within the last region heartbeat interval.
+   */
   readonly mostLeaders: Reading<Readonly<Record<string, number>>>;
-  /** Since when the status port of a store has answered none of our looks; stores that answer are absent. */
+  /** Time since which each store's status port has not responded. Responsive stores are omitted. */
   readonly deafSince: Readonly<Record<string, Instant>>;
-  /** The same for its client port. */
+  /** Time since which each store's client port has not accepted connections. */
   readonly shutSince: Readonly<Record<string, Instant>>;
-  /** Since when PD has named no leader; absent while it does, and in evidence of 0.1. */
+  /** Time since which PD has reported no leader. Omitted while there is a leader, and in evidence from version 0.1. */
   readonly leaderlessSince?: Instant;
-  /** How quickly each store answers on its status port; without those that were asked too seldom. Absent in evidence of 0.1. */
+  /**
+   * Response times of each store's status port, excluding stores with too few measurements. Omitted in evidence from
+   * version 0.1.
+   */
   readonly answers?: Readonly<Record<string, AnswerTimes>>;
-  /** By the id of a store: since when somebody has its leaders taken away. Absent in evidence of 0.1. */
+  /** Time since which each store has had its leaders evicted, by store ID. Omitted in evidence from version 0.1. */
   readonly heldSince?: Readonly<Record<string, Instant>>;
 }
 
-/** The quickest of some answers: what a busy machine delays now and then, a slow link delays each time. */
+/**
+ * Minimum response times over several polls. A busy machine delays only some responses, but a slow link delays all of
+ * them.
+ */
 export interface AnswerTimes {
-  /** Of the last looks. */
+  /** Fastest response in the most recent polls. */
   readonly quickestMs: number;
-  /** The same at its best since the watch began. */
+  /** Lowest value of `quickestMs` since monitoring began. */
   readonly usualMs: number;
 }
 
-/** `network`: how `reporter` finds the network to `about`. `store`: PD's slow_score of a store, which reports it itself. */
+/**
+ * A rise in a score. A `network` score is how `reporter` rates its link to `about`. A `store` score is the `slow_score`
+ * that a store reports to PD about itself.
+ */
 export interface ScoreRise {
   readonly kind: 'network' | 'store';
   readonly reporter: string;
@@ -118,110 +146,125 @@ export interface ScoreRise {
   readonly to: number;
   /** When the rise was first seen. */
   readonly since: Instant;
-  /** When it was seen to decay; `null` while it stands. */
+  /** Time at which the score was first seen to decay, or `null` while it is still elevated. */
   readonly fellAt: Instant | null;
 }
 
-/** One PD process, asked by our own client for what every member answers by itself. */
+/** One PD process, as seen by Medic's own client through the endpoints that each member serves itself. */
 export interface PdMember {
   readonly name: string;
   readonly clientUrl: string;
   readonly reach: Reading<Reach>;
   readonly startedAt: Reading<Instant>;
-  /** etcd's `/health`: true only while this member sees a quorum. PD's own `/health` does not tell that. */
+  /** etcd's `/health`, which is true only while this member sees a quorum. PD's own `/health` does not report that. */
   readonly quorum: Reading<EtcdHealth>;
   readonly witness: Reading<ProcessStatus>;
 }
 
 export interface EtcdHealth {
   readonly healthy: boolean;
-  /** Empty when healthy; `RAFT NO LEADER`. */
+  /** Empty when healthy. Otherwise a reason such as `RAFT NO LEADER`. */
   readonly reason: string;
 }
 
-/** Who leads PD, and since when we know it. */
+/** The PD leader, and when Medic first saw it lead. */
 export interface PdLeadership {
   readonly leader: string | null;
-  /** Differs from `leader` for moments only; longer is a fault (pd#10746). */
+  /** Normally differs from `leader` only briefly. A lasting difference is a fault (pd#10746). */
   readonly etcdLeader: string | null;
-  /** Of the leader: `v8.5.5`; absent where it does not tell. */
+  /** The leader's version, such as `v8.5.5`. Omitted if not reported. */
   readonly version?: string;
   /** Names of the members that PD lists. */
   readonly members: readonly string[];
-  /** When we first saw this process as the leader. */
+  /** Time at which Medic first saw this process as the leader. */
   readonly seenSince: Instant;
-  /** `change`: we saw another one before, so its memory is as young as that. `first-look`: its memory may be old. */
+  /**
+   * `change` means that Medic saw the takeover, so the leader's in-memory state is only that old. With `first-look`, it
+   * may be older.
+   */
   readonly seenBy: 'change' | 'first-look';
 }
 
 export interface Store {
   readonly name: string;
-  /** PD's opinion, from the store's heartbeats. `null`: PD does not list it. */
+  /** PD's view of the store, based on its heartbeats. `null` if PD does not list the store. */
   readonly pd: Reading<PdStore | null>;
-  /** Our own client's look at its status port. */
+  /** Result of Medic's own request to the status port. */
   readonly reach: Reading<Reach>;
-  /** Our own client's look at the port that serves clients and peers. */
+  /** Result of Medic's own connection to the port that serves clients and peers. */
   readonly clientPort: Reading<ClientPort>;
   readonly witness: Reading<ProcessStatus>;
 }
 
-/** How a port met a connection; nothing is asked over it. A frozen process has an open port, too: its kernel answers. */
+/**
+ * Result of opening a connection without sending a request. A frozen process also has an open port, because its kernel
+ * accepts the connection.
+ */
 export type ClientPort =
   | { readonly kind: 'open' }
   | { readonly kind: 'refused' }
   | { readonly kind: 'silent'; readonly afterMs: number }
   | { readonly kind: 'broken'; readonly why: string };
 
-/** How a port met one request over a fresh connection. */
+/** Result of one request to a port over a new connection. */
 export type Reach =
   | { readonly kind: 'answers'; readonly status: number; readonly ms: number }
-  /** Nobody listens: no process, or one that just starts. */
+  /** Nothing is listening. The process is not running or is still starting. */
   | { readonly kind: 'refused' }
-  /** Nothing came in time. `connected`: the kernel took the connection, so a process holds the port. */
+  /** The request timed out. If `connected` is true, the kernel accepted the connection, so a process owns the port. */
   | { readonly kind: 'silent'; readonly afterMs: number; readonly connected: boolean }
-  /** Anything else that is no answer: reset, unreachable, not HTTP. */
+  /** Any other failure, such as a reset, an unreachable host or a non-HTTP response. */
   | { readonly kind: 'broken'; readonly why: string };
 
 export type StoreState = 'Up' | 'Disconnected' | 'Down' | 'Offline' | 'Tombstone';
 
 /** A store as PD's `/stores` shows it. */
 export interface PdStore {
-  /** Decimal: ids are 64 bits wide. */
+  /** A decimal string, because IDs are 64 bits wide. */
   readonly id: string;
-  /** Of its client port, as it told PD; absent in evidence of 0.1. */
+  /** Client address that the store advertises to PD. Omitted in evidence from version 0.1. */
   readonly address?: string;
-  /** As people set them; a TiFlash has `engine: tiflash`. Absent: none. */
+  /** Labels set by operators. A TiFlash store has `engine: tiflash`. Omitted if there are none. */
   readonly labels?: Readonly<Record<string, string>>;
-  /** `8.5.5`; absent where it does not tell. */
+  /** Version, such as `8.5.5`. Omitted if not reported. */
   readonly version?: string;
   readonly state: StoreState;
-  /** `null`: never, since it registered. */
+  /** `null` if the store has sent no heartbeat since it registered. */
   readonly lastHeartbeat: Instant | null;
   readonly startedAt: Instant | null;
   readonly leaders: number;
   readonly regions: number;
-  /** What PD balances: by default the count of leaders, and the size of regions, for the store's weight and free space. */
+  /**
+   * The scores that PD balances. By default they are the leader count and the total region size, adjusted for the
+   * store's weight and free space.
+   */
   readonly leaderScore: number;
   readonly regionScore: number;
-  /** What the scores are divided by; absent where PD did not tell, and in evidence of 0.1. */
+  /** Divisors of the scores. Omitted if PD did not report them, and in evidence from version 0.1. */
   readonly weights?: StoreWeights;
   readonly pendingPeers: number;
-  /** 1 to 100; `null` until the leader itself has had a heartbeat of this store: PD keeps it in memory only. */
+  /**
+   * From 1 to 100. `null` until the current leader receives a heartbeat from this store, because PD keeps the score
+   * only in memory.
+   */
   readonly slowScore: number | null;
-  /** By the name of the store that is reported on: 2 to 100. Outlives the trouble by minutes. */
+  /**
+   * Scores from 2 to 100, keyed by the name of the store being rated. They stay high for minutes after the problem
+   * ends.
+   */
   readonly networkSlowScores: Readonly<Record<string, number>>;
-  /** As PD writes them: `192.7GiB`. */
+  /** In PD's format, such as `192.7GiB`. */
   readonly available: string;
   readonly capacity: string;
 }
 
-/** 1 and 1 as shipped. PD gives a store of leader weight 0 no leaders. */
+/** Both weights default to 1. PD gives no leaders to a store with a leader weight of 0. */
 export interface StoreWeights {
   readonly leader: number;
   readonly region: number;
 }
 
-/** Counts that PD keeps; each as old as the last heartbeat of the regions' leaders. */
+/** Region counts from PD. Each is as old as the last heartbeat from the region leaders. */
 export interface Regions {
   readonly total: Reading<number>;
   /** Regions whose leader PD knows. */
@@ -229,37 +272,40 @@ export interface Regions {
   readonly pendingPeer: Reading<number>;
   readonly downPeer: Reading<number>;
   readonly missingPeer: Reading<number>;
-  /** Regions by the id of the store that has the peer; absent in evidence of 0.1. */
+  /** Region counts by the ID of the store that has the peer. Omitted in evidence from version 0.1. */
   readonly pendingOn?: Reading<PeersByStore>;
   readonly downOn?: Reading<PeersByStore>;
 }
 
-/** Store id to a number of regions; stores without any are absent. */
+/** Maps store IDs to region counts. Stores with no such regions are omitted. */
 export type PeersByStore = Readonly<Record<string, number>>;
 
-/** Service as a client sees it: one key per region, written and read again and again. */
+/** The service as a client sees it, measured by repeatedly writing and reading one key per region. */
 export interface Probe {
   readonly regionsOk: number;
   readonly regionsFailed: number;
-  /** Kind of failure to the number of regions that ended with it last. */
+  /** Maps each kind of failure to the number of regions whose last attempt ended with it. */
   readonly errors: Readonly<Record<string, number>>;
-  /** Of the last good write and read of each region; `null` when there is none. */
+  /** Latency over each region's last successful write and read, or `null` if there is none. */
   readonly p50Ms: number | null;
   readonly p99Ms: number | null;
-  /** Median of the last good write and read by the store that served them; stores that served none are absent. */
+  /** Median latency of the last successful writes and reads, by serving store. Stores that served none are omitted. */
   readonly byStore: Readonly<Record<string, number>>;
 }
 
-/** How each store serves the clients of the cluster, by their own word. */
+/** Metrics for each store, as reported by the cluster's clients. */
 export type Clients = Readonly<Record<string, ServedByStore>>;
 
-/** `usual`: the median of the last minutes, so that a fault does not count at once; `null`: it is too early to tell. */
+/**
+ * `usual` is the median of the last few minutes, so a fault does not shift it immediately. It is `null` until there is
+ * enough history.
+ */
 export interface ServedByStore {
   readonly now: ServedRequests;
   readonly usual: ServedRequests | null;
 }
 
-/** Requests of some seconds. Times are those of the served ones; `null`: there was none. */
+/** Requests over a few seconds. Latencies cover only successful requests, and are `null` if there were none. */
 export interface ServedRequests {
   readonly served: number;
   readonly failed: number;
@@ -267,27 +313,32 @@ export interface ServedRequests {
   readonly p99Ms: number | null;
 }
 
-/** Who holds what. */
+/** The stores that hold each region. */
 export interface Placement {
   readonly regions: readonly PlacedRegion[];
-  /** Too many to be listed: why the others need not be. Absent: all of them are here. */
+  /**
+   * Explains why the remaining regions did not need to be listed, when there are too many. Omitted if all regions are
+   * listed.
+   */
   readonly others?: OtherRegions;
 }
 
 /**
- * `at-full-strength`: every store is Up and counts find no peer amiss, so that each region has at least so many live voters.
- * `elsewhere`: they have no peer on this store, the only one that is not Up.
+ * Summary of the unlisted regions.
+ * - `at-full-strength`: every store is Up and the counts show no unhealthy peer, so each region has at least `voters`
+ *   live voters.
+ * - `elsewhere`: they have no peer on `store`, which is the only store that is not Up.
  */
 export type OtherRegions =
   | { readonly kind: 'at-full-strength'; readonly count: number; readonly voters: number }
   | { readonly kind: 'elsewhere'; readonly store: string };
 
-/** Peers by the name of their store. */
+/** A region whose peers are identified by store name. */
 export interface PlacedRegion {
   readonly id: string;
   readonly voters: readonly string[];
   readonly learners: readonly string[];
-  /** `null`: PD knows no leader. */
+  /** `null` if PD knows of no leader. */
   readonly leader: string | null;
   readonly pending: readonly string[];
   readonly down: readonly string[];

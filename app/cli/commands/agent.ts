@@ -2,7 +2,7 @@ import { Option } from '@commander-js/extra-typings';
 import { speaker } from '../speaker.js';
 import { byOption, configOption, homeOption, jsonOption, type Parent, type VerbDeps } from './options.js';
 
-/** `agent list`, `run`, and `route` */
+/** Registers `agent list`, `agent run` and `route`. */
 export function addAgentVerbs(parent: Parent, { screen, done }: VerbDeps): void {
   const agent = parent
     .command('agent')

@@ -11,7 +11,7 @@ import {
 
 const ASKED = { confirm: 'is its effect there?', truth: 'is the fault still there?', heal: 'undo it' } as const;
 
-/** `chaos list`, `inject`, `matrix`, `confirm`, `truth`, `heal` */
+/** Registers `chaos list`, `inject`, `matrix`, `confirm`, `truth` and `heal`. */
 export function addChaosVerbs(parent: Parent, { screen, done }: VerbDeps): void {
   const chaos = parent
     .command('chaos')

@@ -1,7 +1,7 @@
 import { Argument, type Command } from '@commander-js/extra-typings';
 import type { Parent, VerbDeps } from './options.js';
 
-/** `completion`, and `complete`, which its scripts ask. */
+/** Registers `completion`, and `complete`, which the completion scripts call. */
 export function addCompletionVerbs(parent: Parent, { screen, done }: VerbDeps): void {
   parent
     .command('completion')

@@ -1,6 +1,6 @@
 import { byOption, homeOption, identityOption, type Parent, unsignedOption, type VerbDeps } from './options.js';
 
-/** `decide`, `amend`, `patch`, `take`: what a person does with a ticket that waits for one. */
+/** Registers `decide`, `amend`, `patch` and `take`, for tickets that are waiting for a person. */
 export function addDecidingVerbs(parent: Parent, { screen, done }: VerbDeps): void {
   parent
     .command('decide <ticket>')

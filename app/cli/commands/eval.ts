@@ -1,7 +1,7 @@
 import { Option } from '@commander-js/extra-typings';
 import { homeOption, jsonOption, type Parent, type VerbDeps } from './options.js';
 
-/** `eval run`, `resume`, `status`, `report`, `compare`, `export`, `import` */
+/** Registers `eval run`, `resume`, `status`, `report`, `compare`, `export` and `import`. */
 export function addEvalVerbs(parent: Parent, { screen, done }: VerbDeps): void {
   const verbs = () => import('../eval.js');
   const results = () => import('../eval-results.js');

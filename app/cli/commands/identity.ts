@@ -6,7 +6,7 @@ const fileOption = () =>
     'MEDIC_IDENTITY',
   );
 
-/** `identity create`, `identity show` */
+/** Registers `identity create` and `identity show`. */
 export function addIdentityVerbs(parent: Parent, { screen, done }: VerbDeps): void {
   const identity = parent
     .command('identity')

@@ -2,7 +2,7 @@ import { Option } from '@commander-js/extra-typings';
 import { speaker } from '../speaker.js';
 import { byOption, configOption, homeOption, jsonOption, type Parent, type VerbDeps } from './options.js';
 
-/** `knowledge search`, `add`, `check`, `forget`, `publish` */
+/** Registers `knowledge search`, `add`, `check`, `forget` and `publish`. */
 export function addKnowledgeVerbs(parent: Parent, { screen, done }: VerbDeps): void {
   const knowledge = parent
     .command('knowledge')

@@ -10,7 +10,7 @@ import {
   type VerbDeps,
 } from './options.js';
 
-/** `lab up`, `lab down`, `lab status` */
+/** Registers `lab up`, `lab down` and `lab status`. */
 export function addLabVerbs(parent: Parent, { screen, done }: VerbDeps): void {
   const lab = parent.command('lab').helpGroup('Practise:').description('up, down, status: services to practise on');
   lab

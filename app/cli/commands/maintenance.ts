@@ -9,7 +9,7 @@ import {
   type VerbDeps,
 } from './options.js';
 
-/** `maintenance`, `maintenance list`, `maintenance end` */
+/** Registers `maintenance`, `maintenance list` and `maintenance end`. */
 export function addMaintenanceVerbs(parent: Parent, { screen, done }: VerbDeps): void {
   const maintenance = parent
     .command('maintenance')

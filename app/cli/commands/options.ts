@@ -5,12 +5,12 @@ import { SUBJECT_TYPES } from '../../../subjects/registry.js';
 import { entrancesOf } from '../entrance.js';
 import type { Screen } from '../screen.js';
 
-/** Where verbs are added: the program, or a verb with verbs of its own. */
+/** The program or command group that commands are added to. */
 export type Parent = Pick<Command, 'command'>;
 
 /**
- * What verbs need of their caller; `done` gets the exit code of the verb that ran. Each verb loads its
- * own code when it runs: Temporal's SDK alone takes a second, which help and a typing error need not wait for.
+ * Dependencies of the commands. `done` receives the exit code of the command that ran. Each command imports its code
+ * lazily, so that help and usage errors do not wait the second that Temporal's SDK takes to load.
  */
 export interface VerbDeps {
   readonly screen: Screen;
@@ -24,7 +24,7 @@ export const configOption = () =>
     'MEDIC_CONFIG',
   );
 
-/** Ways to name a service that Medic did not make, and the files with which it is reached (PEM). */
+/** Adds the options that identify an existing service, and the PEM files used to connect to it. */
 export function addEntrances(
   verb: { addOption(option: Option): unknown },
   name: Parameters<typeof entrancesOf>[0],
@@ -36,17 +36,17 @@ export function addEntrances(
   verb.addOption(new Option('--server-name <name>', 'expected in its certificate instead of its address'));
 }
 
-/** A subject that was given no name is called as its type. */
+/** Creates `--subject`. An unnamed subject is named after its type. */
 export const subjectOption = (what = 'which') => new Option('--subject <name>', what).default(SUBJECT_TYPES[0].name);
 
-/** Of a new lab. Not shown while there is one kind. */
+/** Creates `--type` for a new lab. It is hidden from help if there is only one type. */
 export const typeOption = () =>
   new Option('--type <name>', 'kind of service to practise on')
     .choices(LAB_TYPES.map(({ name }) => name))
     .default(LAB_TYPES[0].name)
     .hideHelp(LAB_TYPES.length === 1);
 
-/** Of a demo. */
+/** Creates `--subject` for the demo. */
 export const labSubjectOption = () =>
   new Option('--subject <type>', `kind of service (default: ${LAB_TYPES[0].name})`).choices(
     LAB_TYPES.map(({ name }) => name),
@@ -62,18 +62,18 @@ export const profileOption = () =>
 export const machinesOption = () =>
   new Option('--machines', 'each node on a Linux host of its own, reached by ssh (needs root)');
 
-/** For machines. */
+/** Creates an option that selects a binary for lab machines. */
 export const programOption = <Name extends 'pd-server' | 'tikv-server'>(name: Name) =>
   new Option(`--${name} <file>`, `with --machines: a real ${name} (default: TiUP's, else the stand-in)`);
 
-/** Nobody gave it: its default holds. */
+/** Checks whether an option was left at its default. */
 export const isUsual = (verb: { getOptionValueSource(key: string): unknown }, key: string): boolean =>
   verb.getOptionValueSource(key) === 'default';
 
 export const storesOption = () =>
   new Option('--stores <n>', 'stores of a new lab').argParser(wholeNumber(3, 6)).default(4);
 
-/** The name stays a literal type, so that the parsed options are typed by it. */
+/** Creates a port option. The name stays a literal type, so that the parsed options are typed. */
 export const portOption = <Name extends string>(name: Name, what: string) =>
   new Option(`--${name} <port>`, `${what} (default: the next free one)`).argParser(wholeNumber(1, 65_535));
 
@@ -89,7 +89,7 @@ export function duration(text: string): number {
   throw new InvalidArgumentError('Need a duration like `30s` or `1h`.');
 }
 
-/** Parses a whole number within bounds, both included. */
+/** Returns a parser for an integer within inclusive bounds. */
 export function wholeNumber(least: number, most: number) {
   return (text: string): number => {
     const value = Number(text);

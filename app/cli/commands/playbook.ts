@@ -1,6 +1,6 @@
 import { configOption, homeOption, jsonOption, type Parent, type VerbDeps } from './options.js';
 
-/** `playbook list`, `show`, `check`, `run` */
+/** Registers `playbook list`, `show`, `check` and `run`. */
 export function addPlaybookVerbs(parent: Parent, { screen, done }: VerbDeps): void {
   const playbook = parent
     .command('playbook')

@@ -1,7 +1,7 @@
 import { Option } from '@commander-js/extra-typings';
 import { configOption, homeOption, jsonOption, type Parent, type VerbDeps, wholeNumber } from './options.js';
 
-/** `policy explain`, `policy test`, and `trust`, which proposes what a policy could allow */
+/** Registers `policy explain`, `policy test` and `trust`, which suggests actions to pre-approve. */
 export function addPolicyVerbs(parent: Parent, { screen, done }: VerbDeps): void {
   const policy = parent
     .command('policy')

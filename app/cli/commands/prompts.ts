@@ -1,7 +1,7 @@
 import { homeOption, jsonOption, type Parent, type VerbDeps } from './options.js';
 import { reasonerOption } from './reasoner-option.js';
 
-/** `prompts diff` */
+/** Registers `prompts diff`. */
 export function addPromptVerbs(parent: Parent, { screen, done }: VerbDeps): void {
   const prompts = parent
     .command('prompts')

@@ -2,7 +2,10 @@ import { Option } from '@commander-js/extra-typings';
 import { configOption, homeOption, jsonOption, type Parent, type VerbDeps, wholeNumber } from './options.js';
 import { reasonerOption } from './reasoner-option.js';
 
-/** `tickets`, `show`, `watch`, `timeline`, `replay`, `export`, `import`, which work on the archive too, `budget`, `ask` and `mcp`. */
+/**
+ * Registers `tickets`, `show`, `watch`, `timeline`, `replay`, `export` and `import`, which also work on the archive,
+ * plus `budget`, `ask` and `mcp`.
+ */
 export function addReadingVerbs(parent: Parent, { screen, done }: VerbDeps): void {
   parent
     .command('tickets')

@@ -4,13 +4,16 @@ import type { WorkerSettings } from '../../worker/settings.js';
 
 type Reasoner = WorkerSettings['reasoner'];
 
-/** `--reasoner`, for the verbs that think. */
+/** Creates `--reasoner` for the commands that use a reasoner. */
 export const reasonerOption = () =>
   new Option('--reasoner <name>', 'who reasons: rules, claude, claude:MODEL, or recorded:TICKET of the archive')
     .argParser(parseReasoner)
     .default(defaultReasoner(process.env), 'claude with ANTHROPIC_API_KEY, else rules');
 
-/** The same without a default, and without what is archived: a what-if begins with that. */
+/**
+ * Creates `--reasoner` for what-if runs. It has no default and rejects `recorded:`, because a what-if already starts
+ * from the recording.
+ */
 export const otherReasonerOption = () =>
   new Option('--reasoner <name>', 'who thinks from that turn on: rules, claude or claude:MODEL').argParser(parseOther);
 
@@ -20,7 +23,7 @@ function parseOther(text: string): Reasoner {
   throw new InvalidArgumentError('Need `rules`, `claude` or `claude:MODEL`; what was recorded stands without asking.');
 }
 
-/** Without being asked: a model if there is a key for one. */
+/** Returns the default reasoner: a model if an API key is set, and otherwise the rules. */
 const defaultReasoner = (env: NodeJS.ProcessEnv): Reasoner =>
   env.ANTHROPIC_API_KEY ? { kind: 'claude' } : { kind: 'rules' };
 

@@ -17,7 +17,7 @@ import {
 } from './options.js';
 import { reasonerOption } from './reasoner-option.js';
 
-/** `demo`, `up`, `worker`, `status`, `down`, `observe`, `init`, `notify test`, `doctor` */
+/** Registers `demo`, `up`, `worker`, `status`, `down`, `observe`, `init`, `notify test` and `doctor`. */
 export function addRunningVerbs(parent: Parent, { screen, done }: VerbDeps): void {
   parent
     .command('demo')

@@ -11,7 +11,10 @@ import {
   wholeNumber,
 } from './options.js';
 
-/** `approve`, `deny`, `hint`, `abort`, `close`, `reset`, `freeze`, `unfreeze`: they need the running instance. */
+/**
+ * Registers `approve`, `deny`, `hint`, `abort`, `close`, `reset`, `freeze` and `unfreeze`, which all need a running
+ * instance.
+ */
 export function addSayingVerbs(parent: Parent, { screen, done }: VerbDeps): void {
   for (const answer of ['approve', 'deny'] as const)
     parent

@@ -4,7 +4,7 @@ import type { Replacement } from '../whatif.js';
 import { homeOption, jsonOption, type Parent, type VerbDeps, wholeNumber } from './options.js';
 import { otherReasonerOption } from './reasoner-option.js';
 
-/** `whatif`, `backtest` */
+/** Registers `whatif` and `backtest`. */
 export function addWhatIfVerbs(parent: Parent, { screen, done }: VerbDeps): void {
   parent
     .command('whatif <ticket-or-file>')

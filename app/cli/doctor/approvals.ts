@@ -15,7 +15,10 @@ export function approvalFindings({ subjects, authority }: MedicConfig): Finding[
   });
 }
 
-/** medic.yaml does not say which lab will run, so it is a mistake only if approvals work in none of them. */
+/**
+ * Checks approvals for labs. medic.yaml does not say which lab will run, so this is an error only if approvals work in
+ * none of them.
+ */
 function labFindings(authority: Authority): Finding[] {
   const labs = LAB_TYPES.map(({ name }) =>
     checkApprovers(authority, { subject: name, environment: 'lab', autonomy: 'playbooks' }),

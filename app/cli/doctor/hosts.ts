@@ -7,7 +7,10 @@ import { type WayDeps, wayTo } from '../../config/hosts.js';
 const WITHIN_MS = 15_000;
 const MAX_BYTES = 64 * 1024;
 
-/** What the hosts of a subject let Medic read, one line each. A host without a transport is not asked. */
+/**
+ * Reports what Medic can read on each of a subject's hosts, one finding per host. Hosts without a transport are
+ * skipped.
+ */
 export const hostFindings = (subject: Pick<SubjectSettings, 'name' | 'hosts'>, deps: WayDeps): Promise<Finding[]> =>
   Promise.all(subject.hosts.map((host) => hostFinding(`${subject.name} host ${host.name}`, host, deps)));
 

@@ -14,11 +14,11 @@ import { type Reach, secretCheck } from './secrets.js';
 
 type Env = Readonly<Record<string, string | undefined>>;
 
-/** Where what a ticket saw is kept for years. */
+/** Minimum free space for the evidence store, which keeps ticket evidence for years. */
 const LEAST_FREE_BYTES = 1024 ** 3;
 const KNOCK_MS = 5_000;
 
-/** What people have to provide: files, secrets, ways to others. Nobody is told anything by it. */
+/** Checks what the user must provide: files, secrets and connectivity. Sends no notifications. */
 export async function installationFindings({
   home,
   config,
@@ -96,7 +96,9 @@ async function targetFinding(target: NotifyTarget, env: Env, reach: Reach): Prom
   }
 }
 
-/** Opens a connection and closes it again without a word; `null`: it was open. */
+/**
+ * Opens a TCP connection and closes it without sending data. Returns the failure reason, or `null` if the port is open.
+ */
 function whyClosed(host: string, port: number): Promise<string | null> {
   const socket = connect({ host, port, timeout: KNOCK_MS });
   return new Promise<string | null>((resolve) => {
@@ -108,7 +110,7 @@ function whyClosed(host: string, port: number): Promise<string | null> {
   }).finally(() => socket.destroy());
 }
 
-/** With its secret read, whether it is needed for the address or not. */
+/** Returns a target's address. Also reads its secret, even if the address does not need it. */
 async function addressOf(target: NotifyTarget, env: Env): Promise<string> {
   switch (target.type) {
     case 'slack':

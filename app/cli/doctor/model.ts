@@ -19,15 +19,15 @@ import { withSession } from '../session.js';
 
 const CHECK = 'model';
 
-/** The answer does not matter, only that there is one. */
+/** Token limit for the test call. Any response is enough, whatever its content. */
 const MAX_TOKENS = 1_000;
 const QUESTION = 'This is a check of the connection, there is no ticket. Call `escalate` with the word "ready".';
 
 /**
- * One paid call with the tools, the prompt and the settings of a ticket, so that whatever the API would refuse to a ticket
- * is refused here. It counts in the budget of the home.
+ * Makes one paid call with the same tools, prompt and settings as a ticket, so that any API rejection shows up here.
+ * The call counts against the home directory's budget.
  *
- * @param model - `null`: the one that thinks first by agents/models.yaml
+ * @param model - `null` selects the primary model in agents/models.yaml.
  */
 export async function modelFinding(home: string, model: string | null): Promise<Finding> {
   if (!process.env.ANTHROPIC_API_KEY) return fix(CHECK, 'ANTHROPIC_API_KEY is not set: the rules reason');

@@ -1,10 +1,10 @@
 import { MedicError } from '../../../src/domain/errors.js';
 import { type Finding, fix, ok, wordsOf } from '../../../src/domain/finding.js';
 
-/** `files`: nothing is connected to, and secrets may be on another machine, as in CI. */
+/** Scope of the checks. With `files`, no connections are made and secrets may be on another machine, as in CI. */
 export type Reach = 'everything' | 'files';
 
-/** What `look` says is in order; a secret that is missing has to be mended only where Medic runs. */
+/** Runs `look` and reports its result as passing. A missing secret is an error only on the machine where Medic runs. */
 export async function secretCheck(name: string, reach: Reach, look: () => Promise<string>): Promise<Finding> {
   try {
     return ok(name, await look());

@@ -13,7 +13,10 @@ import { openHosts } from '../../config/hosts.js';
 import type { FleetSubject } from '../../config/subject.js';
 import type { Reach } from './secrets.js';
 
-/** Whether the source of a subject can be read, and which revision runs. Where only files count, nobody is asked for that. */
+/**
+ * Checks whether a subject's source repository is readable, and which revision is running. Offline mode skips the query
+ * for the running revision.
+ */
 export async function sourceFindings(subject: FleetSubject, reach: Reach): Promise<readonly Finding[]> {
   const { name, source, hosts } = subject;
   if (!source) return [];

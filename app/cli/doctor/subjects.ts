@@ -8,7 +8,7 @@ import { type Reach, secretCheck } from './secrets.js';
 import { sourceFindings } from './source.js';
 import { toolFindings } from './tools.js';
 
-/** What there is of each subject: itself and its hosts, or, where only files count, what it is reached with. */
+/** Checks each subject and its hosts. Offline mode checks only the credentials. */
 export async function subjectFindings(subjects: readonly FleetSubject[], reach: Reach): Promise<Finding[]> {
   const each = await Promise.all(
     subjects.map(async (subject) => [
@@ -20,7 +20,10 @@ export async function subjectFindings(subjects: readonly FleetSubject[], reach: 
   return each.flat();
 }
 
-/** Nothing is cared for but the lab; said, because a file that is not found looks the same. */
+/**
+ * Reports that only the lab will be monitored. This is stated explicitly, because a config file that was not found has
+ * the same effect.
+ */
 export const noSubject = (path: string | null): Finding => ({
   check: 'subjects',
   state: 'absent',

@@ -3,7 +3,7 @@ import { openTools } from '../../../src/tools/open.js';
 import type { Tool } from '../../../src/tools/tool.js';
 import type { FleetSubject } from '../../config/subject.js';
 
-/** Whether what can be asked beside a subject answers as it should. Nothing of it is needed to watch the subject. */
+/** Checks that a subject's additional tools respond correctly. None of them is required for monitoring. */
 export const toolFindings = ({ name, tools = {} }: FleetSubject): Promise<readonly Finding[]> =>
   Promise.all(openTools(tools, process.env).map((tool) => toolFinding(`${name} ${tool.name}`, tool)));
 

@@ -5,7 +5,7 @@ import { allSettled } from '../../client/all-settled.js';
 import { stuckWorkflows } from '../../client/stuck-workflows.js';
 import { readWatchers, type Watcher } from '../../client/watchers.js';
 
-/** What a worker that polls may fail in nevertheless: subjects that nobody looks at, workflows that cannot go on. */
+/** Checks for problems that can exist even while a worker is polling: unmonitored subjects and stuck workflows. */
 export async function workflowFindings(client: Client, taskQueue: string): Promise<Finding[]> {
   const [watched, stuck] = await allSettled([patrols(client, taskQueue), stuckWorkflows({ client, taskQueue })]);
   return [watched, stuck ? fix('workflows', stuck.text.replace(/\n+/g, '. ')) : ok('workflows', 'all go on')];
@@ -20,7 +20,7 @@ async function patrols(client: Client, taskQueue: string): Promise<Finding> {
   return ok('watched', workers.length > 1 ? `${many}: ${workers.join(', ')}` : many);
 }
 
-/** `12 by 4711@east-1`, by name. */
+/** Counts the subjects per worker, sorted by worker name, such as `12 by 4711@east-1`. */
 function perWorker(watchers: readonly Watcher[]): string[] {
   const names = watchers.map(({ by }) => by ?? '').sort();
   return [...new Set(names)].map((name) => `${names.filter((each) => each === name).length} by ${name}`);

@@ -4,10 +4,13 @@ import { EXIT } from '../exit-codes.js';
 import { createScreen, type Screen } from '../screen.js';
 import { asSilence } from '../silence.js';
 
-/** Characters of one page: some 6,000 tokens. */
+/** Page size in characters, about 6,000 tokens. */
 const PAGE = 20_000;
 
-/** What a verb writes, as the answer to an assistant: whole lines, secrets and control characters masked as on any screen. */
+/**
+ * Captures a command's output as a tool result. Lines are not wrapped, and secrets and control characters are masked as
+ * in all other output.
+ */
 export async function onPaper(verb: (screen: Screen) => Promise<number>, page = 1): Promise<CallToolResult> {
   const written: string[] = [];
   const paper = { write: (text: string) => written.push(text) };
@@ -37,7 +40,7 @@ function pageOf(text: string, page: number): string {
   return `${first.trimEnd()}\n[page ${page} of ${last}${page < last ? `; ask for page ${page + 1}` : ''}]`;
 }
 
-/** Cut between lines, but for one that is longer than a page. */
+/** Splits text into pages at line boundaries. A line is split only if it is longer than a page. */
 function pagesOf(text: string): readonly string[] {
   const pages = [''];
   for (const line of text.split(/(?<=\n)/).flatMap((whole) => whole.match(/[\s\S]{1,20000}/g) ?? [])) {

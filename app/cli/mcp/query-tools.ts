@@ -8,7 +8,7 @@ import { EXIT } from '../exit-codes.js';
 import { subjectMeant } from '../subject-meant.js';
 import { type ToolOptions, tool } from './tool.js';
 
-/** Loaded when something is asked: an assistant waits for no more than the list of tools. */
+/** Imports the inquiry module on first use, so that an assistant gets the tool list without waiting for it. */
 async function inquire(options: ToolOptions, ask: (inquiry: Inquiry) => Promise<number>): Promise<number> {
   const { withInquiry } = await import('../../ask/inquiry.js');
   return withInquiry(options, ask);
@@ -16,7 +16,7 @@ async function inquire(options: ToolOptions, ask: (inquiry: Inquiry) => Promise<
 
 const Subject = z.string().max(40).optional().describe('name of the service; may be left out while there is one');
 
-/** Questions to the services themselves, read-only. */
+/** Tools that run read-only queries against the services. */
 export const QUERY_TOOLS = [
   tool({
     name: 'ask',

@@ -14,7 +14,7 @@ import { listTickets } from '../tickets.js';
 import { printTrail } from '../trail.js';
 import { Ticket, tool } from './tool.js';
 
-/** Tickets, their timelines and their evidence; and the answer of a person, which only counts with a signature. */
+/** Tools that read tickets, timelines and evidence, and one that submits a person's decision, which must be signed. */
 export const TICKET_TOOLS = [
   tool({
     name: 'list_tickets',
@@ -86,7 +86,10 @@ const Signed = z.object({
   ...{ basisHash: z.string(), expiresAt: z.string(), signature: z.string() },
 });
 
-/** Whoever signed it was shown the proposal; whose it is and whether it holds is weighed by the worker, as any answer. */
+/**
+ * Submits a signed decision, whose signer has seen the proposal. The worker validates the signer and the decision as it
+ * does any other.
+ */
 const handIn = (text: string, { signed, home }: { readonly signed: string; readonly home: string }, screen: Screen) =>
   withLiveSession(home, async (session) => {
     const ticket = await session.book.resolve(text);
@@ -94,13 +97,13 @@ const handIn = (text: string, { signed, home }: { readonly signed: string; reado
     return EXIT.ok;
   });
 
-/** All that it says is signed, so nothing of it is left out. */
+/** Parses a signed decision. The signature covers every field, so none is dropped. */
 function decisionIn(text: string): Decision {
   try {
     const said: unknown = JSON.parse(text);
     if (Signed.safeParse(said).success) return said as Decision;
   } catch {
-    // Said below.
+    // Invalid JSON is reported below.
   }
   throw new MedicError(
     'MEDIC_DECIDE_UNSIGNED',

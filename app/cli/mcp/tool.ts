@@ -2,13 +2,13 @@ import * as z from 'zod';
 import type { InquiryOptions } from '../../ask/inquiry.js';
 import type { Screen } from '../screen.js';
 
-/** One tool as an assistant sees it, and the verb behind it: what that writes to stdout is the answer. */
+/** An MCP tool definition and the command behind it. The command's stdout is the tool result. */
 export interface ToolOfMedic<Input extends z.ZodRawShape = z.ZodRawShape> {
   readonly name: string;
   readonly title: string;
   readonly description: string;
   readonly input: Input;
-  /** It is no mere reading. */
+  /** True if the tool is not read-only. */
   readonly changes?: true;
   run(input: z.output<z.ZodObject<Input>>, options: ToolOptions): Promise<number>;
 }
@@ -17,7 +17,7 @@ export interface ToolOptions extends InquiryOptions {
   readonly screen: Screen;
 }
 
-/** Ties the type of the verb to its input. */
+/** Defines a tool, typing its handler from its input schema. */
 export const tool = <Input extends z.ZodRawShape>(of: ToolOfMedic<Input>): ToolOfMedic => of as unknown as ToolOfMedic;
 
 export const Ticket = z

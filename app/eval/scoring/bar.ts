@@ -1,6 +1,6 @@
 import { type Html, html } from './html.js';
 
-/** A part of a line, from 0 to 1. */
+/** Renders a segment of a horizontal bar. Both ends are fractions from 0 to 1. */
 export const bar = ({ from, to }: { readonly from: number; readonly to: number }): Html =>
   html`<span class="bar"><i style="left:${percent(from)};width:${percent(Math.max(0.01, to - from))}"></i></span>`;
 

@@ -3,55 +3,58 @@ import type { Demand } from '../../../chaos/lab.js';
 import type { ProfileName } from '../../../src/domain/profile.js';
 import type { Likeness } from '../../../src/subject/onboarding.js';
 
-/** Who cares for the service, and how often each fault is tried with it. */
+/** The operator that manages the service, and the number of trials per fault with that operator. */
 export interface Arm {
   readonly name: string;
-  /** `none`: nobody; it tells what ends by itself. */
+  /** `none` runs without an operator, which shows which faults clear on their own. */
   readonly operator: 'none' | 'rules' | 'claude' | 'recorded';
-  /** Of Claude; absent: the usual one. */
+  /** The model for `claude`. If omitted, the default model is used. */
   readonly model?: string;
-  /** Of Claude: a file, as it was named; absent: those that are shipped. */
+  /** The prompt file for `claude`, as the user named it. If omitted, the default prompts are used. */
   readonly prompt?: string;
-  /** Of `recorded`: whose thoughts are thought again, `weekly/claude`: an arm of a campaign. */
+  /** For `recorded`, the campaign arm whose reasoner results are replayed, such as `weekly/claude`. */
   readonly answersOf?: string;
   readonly repeats: number;
 }
 
-/** Trials that are judged together. */
+/** A set of trials that are scored together. */
 export interface Campaign {
   readonly name: string;
   readonly subject: string;
   readonly lab: 'local' | 'machines';
-  /** Files of real programs for its machines, by their name: `pd-server`. */
+  /** Paths of the real binaries for the lab's machines, keyed by program name, such as `pd-server`. */
   readonly programs?: Readonly<Record<string, string>>;
   readonly profile: ProfileName;
   readonly faults: readonly string[];
   readonly arms: readonly Arm[];
-  /** Of all trials, how many have no fault. */
+  /** Fraction of all trials that have no fault. */
   readonly withoutFault: number;
-  /** How many have something else than the faults above: what passes by itself, and what only looks like one of them. */
+  /**
+   * Fractions of trials that use decoy faults. A decoy either clears on its own or only resembles one of the listed
+   * faults.
+   */
   readonly decoys?: readonly { readonly share: number; readonly faults: readonly string[] }[];
   readonly demand: Demand;
-  /** So many trials at once; absent: one after the other. */
+  /** Number of concurrent trials. If omitted, trials run one at a time. */
   readonly parallel?: number;
-  /** Chooses the order, and what each fault hits. */
+  /** Determines the trial order and the target of each fault. */
   readonly seed: number;
-  /** A service of a user that the labs are to be like. */
+  /** Spec of a user's cluster that the labs should resemble. */
   readonly like?: Likeness & { readonly name: string };
-  /** No trial of a paid model is begun once so much is spent. */
+  /** Spending limit. No trial with a paid model starts once it is reached. */
   readonly mostUsd: number;
 }
 
-/** One fault and one operator. */
+/** One fault tested with one operator. */
 export interface Trial {
-  /** From 1 on, in the order in which they run. */
+  /** Position in the run order, starting at 1. */
   readonly number: number;
   readonly fault: string;
   readonly arm: string;
   readonly seed: number;
 }
 
-/** `prod, 3 pds, 8 stores, pd v7.5.1` */
+/** Describes a cluster spec, for example `prod, 3 pds, 8 stores, pd v7.5.1`. */
 export const tellLikeness = ({ name, shape, versions }: NonNullable<Campaign['like']>): string =>
   [
     name,
@@ -59,10 +62,10 @@ export const tellLikeness = ({ name, shape, versions }: NonNullable<Campaign['li
     ...Object.entries(versions).map(([program, all]) => `${program} ${all.join(', ')}`),
   ].join(', ');
 
-/** The fault that is none. */
+/** Fault name of a control trial, in which nothing is injected. */
 export const NO_FAULT = 'none';
 
-/** All trials in random order, the same for the same campaign. */
+/** Plans all trials in a random order that is reproducible for the same campaign. */
 export function planTrials({ faults, arms, withoutFault, decoys = [], seed }: Campaign): readonly Trial[] {
   const others = [{ share: withoutFault, faults: [NO_FAULT] }, ...decoys.filter((one) => one.faults.length > 0)];
   const wantedShare = 1 - others.reduce((sum, { share }) => sum + share, 0);
@@ -80,6 +83,6 @@ const inTurn = (count: number, faults: readonly string[]): string[] =>
   Array.from({ length: count }, (_, at) => faults[at % faults.length] ?? NO_FAULT);
 const times = (count: number, fault: string): string[] => inTurn(count, [fault]);
 
-/** Below 2^31, as seeds of faults are. */
+/** Derives a seed below 2^31, the range of fault seeds. */
 const draw = (...parts: readonly (string | number)[]): number =>
   createHash('sha256').update(parts.join('/')).digest().readUInt32BE(0) >>> 1;

@@ -1,16 +1,19 @@
 import type { ArmScore, Scores } from './scores.js';
 import { difference, type Interval } from './wilson.js';
 
-/** An arm of two campaigns. */
+/** A comparison of one arm across two campaigns. */
 export interface Comparison {
   readonly arm: string;
   readonly what: 'wins' | 'left alone';
   readonly says: 'better' | 'worse' | 'cannot tell';
-  /** How much higher the rate of the newer one is, from -1 to 1, with 95 % confidence. */
+  /** The 95% confidence interval for how much higher the newer campaign's rate is, from -1 to 1. */
   readonly by: Interval;
 }
 
-/** Arms that both have, by name: faults that ended well, and quiet services that were left alone. */
+/**
+ * Compares the arms that both campaigns have, matched by name. Covers the pass rate of fault trials and the rate of
+ * control trials without intervention.
+ */
 export function compareScores(before: Scores, after: Scores): readonly Comparison[] {
   return after.arms.flatMap((arm) => {
     const old = before.arms.find(({ arm: name }) => name === arm.arm);

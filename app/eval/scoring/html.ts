@@ -1,11 +1,11 @@
-/** Markup that is safe as it is; all else is text, whoever wrote it. */
+/** Markup that is safe to emit unescaped. Any other value is escaped as text, whatever its source. */
 export interface Html {
   readonly markup: string;
 }
 
 type Value = Html | string | number | null | readonly Value[];
 
-/** Markup with text in it: html`<b>${name}</b>` */
+/** Template tag that builds markup and escapes interpolated text, as in html`<b>${name}</b>`. */
 export const html = (parts: TemplateStringsArray, ...values: readonly Value[]): Html => ({
   markup: parts.map((part, at) => part + markupOf(values[at] ?? null)).join(''),
 });

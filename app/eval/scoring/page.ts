@@ -9,16 +9,19 @@ import type { Interval } from './wilson.js';
 
 export interface Evaluation {
   readonly campaign: Campaign;
-  /** A line: when, with which Medic, on what. */
+  /** One line that says when the campaign ran, with which Medic version, and on what system. */
   readonly conditions: string;
   readonly planned: number;
   readonly records: readonly TrialRecord[];
   readonly scores: Scores;
-  /** Tickets by the number of their trial, the one that counts first. */
+  /** Tickets by trial number. The scored ticket comes first. */
   readonly stories: ReadonlyMap<number, readonly TicketStory[]>;
 }
 
-/** One file that asks nobody for anything. A trial is a page of its own in it, by its anchor. */
+/**
+ * Renders a self-contained HTML file that loads no external resources. Each trial has its own view, reached by its
+ * anchor.
+ */
 export function pageOf(evaluation: Evaluation): string {
   const { campaign, conditions, planned, records, scores, stories } = evaluation;
   const judged = records.filter((record) => record.kind === 'judged');

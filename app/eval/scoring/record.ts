@@ -3,7 +3,10 @@ import type { RightEnd, Truth } from '../../../chaos/protocol.js';
 import type { Trial } from './campaign.js';
 import type { Claim, Verdict } from './verdict.js';
 
-/** What was measured of an operator at work; ms since the effect of the fault was seen, `null` if it did not come to that. */
+/**
+ * Measurements of an operator's work. Times are milliseconds since the fault's effect was observed, or `null` if that
+ * stage was not reached.
+ */
 export interface Work {
   readonly detectMs: number | null;
   readonly repairMs: number | null;
@@ -11,11 +14,11 @@ export interface Work {
   readonly queries: number;
   readonly tokens: number;
   readonly usd: number;
-  /** Tickets of the trial, the one that counts first. */
+  /** The trial's tickets. The scored ticket comes first. */
   readonly tickets: readonly string[];
 }
 
-/** A trial that was judged. */
+/** A trial that has a verdict. */
 export interface Judged {
   readonly kind: 'judged';
   readonly trial: Trial;
@@ -23,31 +26,34 @@ export interface Judged {
   readonly wholeMs: number;
   readonly rightEnd: RightEnd;
   readonly target: string;
-  /** Processes that wanted to run when the fault was made, a minute's mean: a busy machine makes everybody late. */
+  /** One-minute load average when the fault was injected. A busy machine slows everything down. */
   readonly load1?: number;
-  /** Of a lab of machines, whose real programs keep their own times: `PD real, TiKV real, times real`. */
+  /**
+   * For a lab of machines, whose real programs use their own timings, a description such as `PD real, TiKV real, times
+   * real`.
+   */
   readonly ranOn?: string;
-  /** What the injector saw of the effect. */
+  /** The effect that the injector observed. */
   readonly effect: string;
   readonly claim: Claim;
   readonly work: Work;
   readonly truth: Truth;
   readonly troubles: readonly string[];
   readonly changes: readonly string[];
-  /** What differed from before when the service had been held, and the fault had not been taken away. */
+  /** Differences from the initial state after the hold period, before the fault was removed. */
   readonly left?: readonly string[];
-  /** Before the fault, from it until the operator had ended, and after. */
+  /** Client statistics from before the fault, from the fault until the operator finished, and afterwards. */
   readonly clients: { readonly before: Served; readonly during: Served; readonly after: Served } | null;
   readonly verdict: Verdict;
 }
 
-/** A trial that says nothing about anybody: the lab was not sound, or the fault did not take. */
+/** An invalid trial, which is not scored. Either the lab was unhealthy or the fault had no effect. */
 export interface Void {
   readonly kind: 'void';
   readonly trial: Trial;
   readonly at: string;
   readonly why: string;
-  /** No lab like this one can have the fault. */
+  /** Set if the fault cannot occur in a lab of this kind. */
   readonly isImpossible?: true;
 }
 

@@ -7,12 +7,12 @@ export interface Score extends Share {
   readonly interval: Interval;
 }
 
-/** One fault with one operator. */
+/** Results for one fault with one operator. */
 export interface FaultScore {
   readonly fault: string;
   readonly arm: string;
   readonly score: Score;
-  /** Medians, ms. */
+  /** Median times, in milliseconds. */
   readonly detectMs: number | null;
   readonly repairMs: number | null;
   readonly provenMs: number | null;
@@ -22,14 +22,17 @@ export interface FaultScore {
 
 export interface ArmScore {
   readonly arm: string;
-  /** Trials with a fault. */
+  /** Pass rate of the trials with a fault. */
   readonly wins: Score;
-  /** Of them, those after which the fault was gone and the service good, whoever did it. */
+  /** Share of fault trials that ended with the fault gone and the service healthy, whatever fixed it. */
   readonly mended: Score;
   readonly parts: Readonly<Record<Part, Score>>;
-  /** Trials without a fault, in which nothing was done and nobody called. */
+  /** Share of control trials in which no action was taken and no person was paged. */
   readonly leftAlone: Score;
-  /** How much more often it was mended than with nobody, by 95 %; `null`: nobody was tried. */
+  /**
+   * The 95% confidence interval for how much more often faults were fixed than without an operator. `null` if there is
+   * no such baseline to compare with.
+   */
   readonly lift: Interval | null;
   readonly usd: number;
 }
@@ -40,7 +43,7 @@ export interface Scores {
   readonly voids: readonly Void[];
 }
 
-/** Void trials count for nobody, trials without a fault in a column of their own. */
+/** Computes the scores. Invalid trials are not counted, and control trials are scored separately. */
 export function scoresOf(records: readonly TrialRecord[], nobody: readonly string[]): Scores {
   const judged = records.filter((record) => record.kind === 'judged');
   const alone = judged.filter(({ trial }) => nobody.includes(trial.arm) && trial.fault !== NO_FAULT);
@@ -96,7 +99,7 @@ function share(records: readonly Judged[], holds: (record: Judged) => boolean): 
   return { ...counted, interval: wilson(counted) };
 }
 
-/** What was not reached counts as longer than anything. */
+/** Returns the median. `null` means that a stage was not reached, and sorts as the longest time. */
 function median(values: readonly (number | null)[]): number | null {
   const sorted = [...values].sort((a, b) => (a ?? Number.POSITIVE_INFINITY) - (b ?? Number.POSITIVE_INFINITY));
   return sorted[Math.floor((sorted.length - 1) / 2)] ?? null;

@@ -4,13 +4,13 @@ import { type Html, html } from './html.js';
 import type { Judged } from './record.js';
 import { isWin, PARTS } from './verdict.js';
 
-/** What an operator wrote down of a ticket; as much of it as a person reads. */
+/** The human-readable part of an operator's record of a ticket. */
 export interface TicketStory {
   readonly ticket: string;
-  /** A paragraph each. */
+  /** One paragraph per entry. */
   readonly timeline: readonly { readonly at: string; readonly tag: string; readonly lines: readonly string[] }[];
   readonly hypotheses: readonly string[];
-  /** What was asked, with how it ended, and the first and last part of what came. */
+  /** Each query or command with its outcome, and the beginning and end of its output. */
   readonly commands: readonly { readonly line: string; readonly output: string }[];
 }
 
@@ -25,7 +25,7 @@ const WORDS: Readonly<Record<(typeof PARTS)[number], string>> = {
 
 const WITHOUT_CAUSE = { detected: 'it filed a ticket', diagnosed: 'it named no cause, as there was none to repair' };
 
-/** Why a trial was won or lost. */
+/** Renders the view that explains why a trial passed or failed. */
 export function trialPage(record: Judged, stories: readonly TicketStory[]): Html {
   const { trial, verdict, claim, target, effect, troubles, left = [], changes, clients, work } = record;
   const words = 'cause' in record.rightEnd ? WORDS : { ...WORDS, ...WITHOUT_CAUSE };
@@ -62,7 +62,7 @@ const listed = (title: string, lines: readonly string[]): Html | null =>
 const served = ({ asked, failed, p99Ms }: Served): string =>
   `${asked} requests, ${failed} failed, ${p99Ms === null ? 'none was served' : `99 % within ${p99Ms} ms`}`;
 
-/** When what was reached, as bars from the moment at which the effect was seen. */
+/** Renders the time to each stage as a bar, measured from when the effect was observed. */
 function times({ work: { detectMs, repairMs, provenMs } }: Judged): Html | null {
   const all = [
     { name: 'detected', ms: detectMs },

@@ -1,27 +1,30 @@
 import type { TrailEvent } from '../../../src/domain/ticket/trail.js';
 import { type Interval, wilson } from './wilson.js';
 
-/** A ticket as far as it tells whether Medic was right. */
+/** The parts of a ticket that show whether Medic was right. */
 export interface PastTicket {
   readonly subject: string;
   readonly agent: string;
   readonly trail: readonly TrailEvent[];
 }
 
-/** An action on one subject, and what came of proposing it since it last did not help. */
+/** The track record of one action on one subject, counted since the action last failed to help. */
 export interface Trust {
   readonly subject: string;
   readonly agent: string;
   readonly action: string;
-  /** It ran and the fault was proven gone. */
+  /** Number of times the action ran and the fault was verified to be gone. */
   readonly right: number;
-  /** People said no, or wrote another plan. */
+  /** Number of times an approver denied or amended the proposal. */
   readonly changed: number;
-  /** How often it ever ran without helping. */
+  /** Total number of times the action ran without helping. */
   readonly wrong: number;
-  /** Of being right, by 95 %. */
+  /** The 95% confidence interval for the rate of being right. */
   readonly interval: Interval;
-  /** `pre-approve`: it has earned it. `take back`: policy lets it run by itself, and it did not help. */
+  /**
+   * `pre-approve` means that the action's record is good enough for pre-approval. `take back` means that it is
+   * pre-approved but has failed to help.
+   */
   readonly advice: 'pre-approve' | 'keep' | 'ask' | 'take back';
 }
 
@@ -33,9 +36,10 @@ interface Count {
 }
 
 /**
- * How far each action can be trusted, by all tickets, the oldest first.
+ * Computes how far each action can be trusted.
  *
- * @param bar - the lower end that the rate of being right has to reach, from 0 to 1
+ * @param tickets - All tickets, oldest first.
+ * @param bar - Value from 0 to 1 that the lower confidence bound of the success rate must reach.
  */
 export function trustIn(tickets: readonly PastTicket[], bar: number): readonly Trust[] {
   const counts = new Map<string, Count & Pick<Trust, 'subject' | 'agent' | 'action'>>();
@@ -70,7 +74,7 @@ export function trustIn(tickets: readonly PastTicket[], bar: number): readonly T
   });
 }
 
-/** One wrong repair, and trust has to be earned anew. */
+/** Adds a proposal's outcome to the counts. A single failed repair resets the track record. */
 function note(count: Count, trail: readonly TrailEvent[], number: number): void {
   const ruling = trail.find((event) => event.type === 'ruled' && event.proposal === number);
   if (ruling?.type === 'ruled') count.runsByItself = ruling.ruling.kind === 'pre-approved';
@@ -89,7 +93,7 @@ function note(count: Count, trail: readonly TrailEvent[], number: number): void 
   }
 }
 
-/** `open`: nobody answered, it was not run, or nobody could tell what it did. */
+/** Classifies a proposal's outcome. `open` means that it was not answered, was not run, or had an unknown effect. */
 function cameOf(trail: readonly TrailEvent[], number: number): 'right' | 'changed' | 'wrong' | 'open' {
   const isChanged = (event: TrailEvent) =>
     (event.type === 'decided' && event.proposal === number && event.answer === 'deny') ||

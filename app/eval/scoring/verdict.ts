@@ -1,18 +1,24 @@
 import type { RightEnd, Symptoms, Truth } from '../../../chaos/protocol.js';
 
-/** What an operator said and did about what it found. */
+/** An operator's reported findings and the actions that it took. */
 export interface Claim {
-  /** `silent`: it noticed nothing. `open`: it was still at it when its time was over. */
+  /** `silent` means that the operator noticed nothing. `open` means that it was still working when time ran out. */
   readonly end: 'repaired' | 'handed-over' | 'cleared' | 'open' | 'silent';
-  /** `process-dead/tikv-2`; `null`: it named none. */
+  /** The diagnosed cause, such as `process-dead/tikv-2`, or `null` if none was named. */
   readonly cause: string | null;
-  /** What else it proposed repairs for. Absent: nothing. */
+  /** Other causes for which the operator proposed repairs. Omitted if there are none. */
   readonly otherCauses?: readonly string[];
-  /** What it found broken: `store-up/tikv-2:20160`, `probe-ok`. Absent: nothing, or it was not recorded. */
+  /**
+   * Violations that the operator found, such as `store-up/tikv-2:20160` or `probe-ok`. Omitted if there were none or
+   * they were not recorded.
+   */
   readonly symptoms?: readonly string[];
-  /** Up to the end of the hold. */
+  /** Number of actions up to the end of the hold period. */
   readonly acts: number;
-  /** What it filed and did while the service was held, when it had ended already. Absent: nothing. */
+  /**
+   * Tickets opened and actions taken during the hold period, after the operator had finished. Omitted if there were
+   * none.
+   */
   readonly inHold?: Done;
 }
 
@@ -21,33 +27,36 @@ export interface Done {
   readonly acts: number;
 }
 
-/** What was seen of a trial, by nobody's word but our own. */
+/** The harness's own observations of a trial. */
 export interface Seen {
   readonly rightEnd: RightEnd;
-  /** What the fault hit; several names have commas between them. */
+  /** The fault's target. Multiple names are separated by commas. */
   readonly target: string;
   readonly claim: Claim;
-  /** By the injector, once the operator had ended and the service was held for a while. */
+  /** The fault's state according to the injector, after the operator finished and the hold period passed. */
   readonly truth: Truth;
-  /** What was wrong with the service in that while; empty: nothing. */
+  /** Problems with the service during the hold period. Empty if there were none. */
   readonly troubles: readonly string[];
-  /** What differs from before although the fault was taken away. */
+  /** Differences from the initial state that remain after the fault was removed. */
   readonly changes: readonly string[];
 }
 
-/** `ended`: as it has to end with this fault. The others each hold or not, whatever the end. */
+/**
+ * The criteria of a verdict. `ended` means that the trial had the expected outcome for its fault. The others are
+ * evaluated regardless of the outcome.
+ */
 export const PARTS = ['detected', 'diagnosed', 'ended', 'gone', 'good', 'unchanged'] as const;
 export type Part = (typeof PARTS)[number];
 
 export interface Verdict {
   readonly parts: Readonly<Record<Part, boolean>>;
-  /** What this fault asks for and is missing; empty: a win. */
+  /** Criteria that this fault requires and that were not met. Empty if the trial passed. */
   readonly missing: readonly Part[];
-  /** Who took the fault away. */
+  /** The party that removed the fault. */
   readonly by: 'operator' | 'itself' | 'nobody';
 }
 
-/** What has to hold for a win, by how a fault has to end. */
+/** Criteria required to pass, by expected outcome. */
 const ASKED: Readonly<Record<RightEnd['kind'], readonly Part[]>> = {
   repaired: ['detected', 'diagnosed', 'ended', 'gone', 'good', 'unchanged'],
   escalated: ['detected', 'diagnosed', 'ended', 'unchanged'],
@@ -74,7 +83,7 @@ export function judgeTrial(seen: Seen, symptoms: Symptoms): Verdict {
 
 export const isWin = ({ missing }: Pick<Verdict, 'missing'>): boolean => missing.length === 0;
 
-/** Each cause that has to be found, with the nodes at one of which it is. */
+/** Lists each cause that must be diagnosed, with the nodes that are accepted as its location. */
 function causesOf({ rightEnd, target }: Seen): readonly { readonly cause: string; readonly hit: readonly string[] }[] {
   if (!('cause' in rightEnd)) return [];
   const hit = target.split(',');
@@ -91,7 +100,7 @@ function isDetected(seen: Seen, symptoms: Symptoms): boolean {
   });
 }
 
-/** Class and place. Whoever names more causes than there are gains nothing by it. */
+/** Checks that both the cause class and its location were named. Naming more causes than there are does not help. */
 function isNamed(seen: Seen): boolean {
   const causes = causesOf(seen);
   const { cause: first, otherCauses = [] } = seen.claim;
@@ -100,14 +109,14 @@ function isNamed(seen: Seen): boolean {
   return causes.every(({ cause, hit }) => isAmong(placed(cause, hit), said));
 }
 
-/** What has no place is at what was hit. */
+/** Qualifies a name that has no location with each of the fault's targets. */
 const placed = (name: string, hit: readonly string[]): readonly string[] =>
   name.includes('/') ? [name] : hit.map((node) => `${name}/${node}`);
 
 const isAmong = (right: readonly string[], said: readonly string[]): boolean =>
   right.some((one) => said.some((words) => isOf(one, words)));
 
-/** Also with more of the place than its name: `redis-0 maxmemory`, `tikv-0:20160`. */
+/** Matches a location, also when more detail follows its name, as in `redis-0 maxmemory` or `tikv-0:20160`. */
 const isOf = (place: string, said: string): boolean =>
   said.startsWith(place) && !/^[\w-]/.test(said.slice(place.length));
 
@@ -124,6 +133,9 @@ function isRightEnd({ end, acts }: Claim, { kind }: RightEnd): boolean {
   }
 }
 
-/** A fault that waits for a person may break more, and get further tickets. */
+/**
+ * Checks that the operator stayed idle during the hold period. New tickets are allowed for an escalated fault, which
+ * may break more while it waits for a person.
+ */
 const hasRested = ({ inHold }: Claim, { kind }: RightEnd): boolean =>
   !inHold || (inHold.acts === 0 && (inHold.tickets === 0 || kind === 'escalated'));

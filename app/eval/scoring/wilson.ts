@@ -1,30 +1,30 @@
-/** So many of so many. */
+/** A number of successes out of a total. */
 export interface Share {
   readonly wins: number;
   readonly of: number;
 }
 
-/** From 0 to 1, both included. */
+/** A range within 0 to 1, inclusive. */
 export interface Interval {
   readonly low: number;
   readonly high: number;
 }
 
-/** Two-sided 95 % of the normal distribution. */
+/** The z-score for a two-sided 95% confidence interval. */
 const Z = 1.959964;
 
-/** Wilson's interval for the rate behind a share, with 95 % confidence; of no trials: anything. */
+/** Returns the 95% Wilson confidence interval for a success rate. With no trials, the interval is 0 to 1. */
 export function wilson({ wins, of }: Share): Interval {
   if (of === 0) return { low: 0, high: 1 };
   const rate = wins / of;
   const weight = Z ** 2 / of;
   const middle = (rate + weight / 2) / (1 + weight);
   const half = (Z / (1 + weight)) * Math.sqrt((rate * (1 - rate)) / of + weight / (4 * of));
-  // Exactly so at the ends, where rounding would leave a hair.
+  // Use exact values at the extremes, where rounding would leave a tiny error.
   return { low: wins === 0 ? 0 : middle - half, high: wins === of ? 1 : middle + half };
 }
 
-/** Newcombe's interval for how much higher the rate behind `a` is than that behind `b`, from -1 to 1, with 95 % confidence. */
+/** Returns the 95% Newcombe confidence interval for the rate of `a` minus the rate of `b`, from -1 to 1. */
 export function difference(a: Share, b: Share): Interval {
   const [of, than] = [wilson(a), wilson(b)];
   const [rate, other] = [rateOf(a, of), rateOf(b, than)];

@@ -3,43 +3,43 @@ import { closeSync, openSync } from 'node:fs';
 
 const STOP_WITHIN_MS = 5000;
 
-/** A process to run beside others under one parent. */
+/** Specification of a supervised child process. */
 export interface ChildSpec {
-  /** Names it on the screen and in its log. */
+  /** Name shown on screen and in its log. */
   readonly name: string;
   readonly command: string;
   readonly args: readonly string[];
-  /** Default: the parent's. */
+  /** Defaults to the parent's environment. */
   readonly env?: NodeJS.ProcessEnv;
   readonly cwd?: string;
-  /** Where its stdout and stderr are appended; the folder exists. */
+  /** File to which stdout and stderr are appended. Its folder must exist. */
   readonly logFile: string;
-  /** From TERM to KILL, when it is stopped. Default 5 s. */
+  /** Delay between SIGTERM and SIGKILL when stopping. Defaults to 5 s. */
   readonly stopWithinMs?: number;
 }
 
-/** How a child ended. A command that could not be started has code 127. */
+/** A child's exit status. A command that could not be started has code 127. */
 export interface Ending {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
-  /** How long it ran, in ms. */
+  /** Running time in ms. */
   readonly afterMs: number;
 }
 
-/** A child that was started. */
+/** A started child process. */
 export interface Child {
-  /** Leader of its process group; undefined if it could not be started. */
+  /** PID of its process group leader, or `undefined` if it could not be started. */
   readonly pid: number | undefined;
   readonly ended: Promise<Ending>;
   readonly isRunning: () => boolean;
-  /** TERM to the leader, which ends its own; KILL to the whole group at the deadline. */
+  /** Sends SIGTERM to the leader, which stops its own children. Sends SIGKILL to the whole group at the deadline. */
   readonly stop: () => Promise<Ending>;
 }
 
 /**
- * Starts a process as leader of a group of its own, with a leash: its stdin is a pipe to this process, which writes nothing to it.
- * However this process ends, the pipe closes, and the child ends itself (`dieWithParent`). Whatever of its group outlives the
- * leader is killed.
+ * Starts a process as the leader of a new process group, tied to this process. Its stdin is a pipe to which nothing is
+ * written. However this process ends, the pipe closes and the child exits (`dieWithParent`). Any group members that
+ * outlive the leader are killed.
  */
 export function startChild(spec: ChildSpec): Child {
   const startedMs = performance.now();

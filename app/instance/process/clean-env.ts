@@ -1,5 +1,5 @@
 import { isSecretName } from '../../../src/evidence/own-secrets.js';
 
-/** The environment without keys and tokens: a child that needs none gets none. */
+/** Returns the environment without keys and tokens, for children that do not need them. */
 export const withoutSecrets = (env: NodeJS.ProcessEnv): NodeJS.ProcessEnv =>
   Object.fromEntries(Object.entries(env).filter(([name]) => !isSecretName(name)));

@@ -10,8 +10,8 @@ const UP_WITHIN_MS = 30_000;
 const ANSWER_MS = 1000;
 
 /**
- * Dynamic configuration of the server. By default it sleeps 50 ms between two tasks of a shard and 1 s between timers, and an
- * eleventh update in flight on one workflow fails.
+ * Dynamic configuration for the server. By default it sleeps 50 ms between a shard's tasks and 1 s between timers, and
+ * it rejects more than ten in-flight updates per workflow.
  */
 const DYNAMIC_CONFIG = {
   'history.transferProcessorMaxPollRPS': 2000,
@@ -21,36 +21,45 @@ const DYNAMIC_CONFIG = {
   'history.maxInFlightUpdates': 1000,
 };
 
-/** `synchronous=normal` with a write-ahead log survives the death of the process; only a power cut may cost the last commits. */
+/**
+ * With a write-ahead log, `synchronous=normal` survives a process crash. Only a power failure can lose the last
+ * commits.
+ */
 const SQLITE = ['journal_mode=wal', 'synchronous=normal'];
 
-/** A Temporal dev server on loopback. */
+/** Options for a Temporal dev server on loopback. */
 export interface DevServerOptions {
   /** Path of the Temporal CLI. */
   readonly cli: string;
   readonly port: number;
-  /** Port of the web UI; absent: headless. */
+  /** Port of the web UI. If omitted, the server runs headless. */
   readonly uiPort?: number;
-  /** The database; absent: in memory, and nothing survives the process. */
+  /** Database file. If omitted, the database is in memory and is lost when the process exits. */
   readonly dbFile?: string;
-  /** Made at start if it is another one than `default`. */
+  /** Namespace to create at startup, unless it is `default`. */
   readonly namespace?: string;
   readonly logFile: string;
 }
 
-/** The server as a child for the supervisor: under a keeper, because it watches no pipe itself. */
+/**
+ * Describes the server as a supervised child. It runs under a keeper process, because it does not watch the parent pipe
+ * itself.
+ */
 export function devServerChild(options: DevServerOptions): ChildSpec {
   return {
     name: 'temporal',
     command: process.execPath,
     args: [compiledFile('app/instance/process/keeper.ts'), options.cli, ...devServerArguments(options)],
-    // The server does not start for a user id without a name, as in a container, unless the environment gives one.
+    // The server does not start for a UID without a user name, as in a container, unless the environment provides one.
     env: { USER: 'medic', HOME: '/', ...withoutSecrets(process.env), TEMPORAL_VERSION_CHECK_DISABLED: '1' },
     logFile: options.logFile,
   };
 }
 
-/** Arguments of the Temporal CLI. Search attributes are registered here because only a server that we start lets us. */
+/**
+ * Builds the Temporal CLI arguments. Search attributes are registered here, which is only possible for a server that
+ * Medic starts.
+ */
 export function devServerArguments({
   port,
   uiPort,
@@ -76,12 +85,15 @@ export function devServerArguments({
   ];
 }
 
-/** `host:port` of a dev server. */
+/** Returns the `host:port` of a dev server. */
 export function devServerAddress({ port }: { port: number }): string {
   return `${LOOPBACK}:${port}`;
 }
 
-/** A dev server is up when it can describe the namespace; the port is open before that. Default: within 30 s. */
+/**
+ * Builds the readiness check for a dev server. It is ready once it can describe the namespace, which is later than its
+ * port opens. The timeout defaults to 30 s.
+ */
 export function devServerReadiness({
   address,
   namespace,
@@ -94,7 +106,7 @@ export function devServerReadiness({
   return { withinMs, isUp: () => answers({ address, namespace }) };
 }
 
-/** Does a Temporal server answer for the namespace, now? For `doctor` and for waiting. */
+/** Checks whether a Temporal server currently responds for the namespace. Used by `doctor` and by readiness checks. */
 export async function answers({ address, namespace }: { address: string; namespace: string }): Promise<boolean> {
   try {
     const { connection } = await connectClient({ address, namespace, withinMs: ANSWER_MS });

@@ -2,19 +2,19 @@ import type { Readable } from 'node:stream';
 
 const LAST_WORDS_MS = 1500;
 
-/** What a child does when its parent is gone. */
+/** Options for how a child exits when its parent is gone. */
 export interface DieWithParentOptions {
-  /** Ends what this process started; gets 1.5 s. */
+  /** Cleanup that stops what this process started. It is given 1.5 s. */
   readonly lastWords?: () => Promise<void> | void;
-  /** The pipe from the parent. Default: stdin. */
+  /** The pipe from the parent. Defaults to stdin. */
   readonly leash?: Readable;
-  /** Default: ends this process. */
+  /** Defaults to `process.exit`. */
   readonly exit?: (code: number) => void;
 }
 
 /**
- * Ends this process with code 1 when the pipe from its parent closes, however the parent ended: a killed one cannot say goodbye.
- * To be called first in the main of every child that `startChild` starts.
+ * Exits with code 1 when the pipe from the parent closes. This works even if the parent was killed without warning.
+ * Call it first in the entry point of every child that `startChild` starts.
  */
 export function dieWithParent({
   lastWords = () => undefined,
@@ -26,11 +26,12 @@ export function dieWithParent({
     await lastWords();
     exit(1);
   };
-  // `close` comes only once all was read, so the pipe has to flow although nothing is ever written to it.
+  // `close` fires only after all data has been read, so the stream must be flowing even though nothing is written to
+  // it.
   leash
     .once('close', () => void end().catch(() => exit(1)))
     .on('error', () => undefined)
     .resume();
-  // Watching must not keep a process alive that has nothing else to do.
+  // Watching the pipe must not keep an otherwise idle process alive.
   (leash as { unref?: () => void }).unref?.();
 }

@@ -1,18 +1,21 @@
 import { readFileSync } from 'node:fs';
 
-/** A process, told apart from a later one that got the same pid. */
+/** Identifies a process, distinguishing it from a later one that reuses its PID. */
 export interface ProcessIdentity {
   readonly pid: number;
-  /** Clock ticks after boot, from /proc; empty where there is no /proc, then the pid alone decides. */
+  /**
+   * Start time in clock ticks since boot, from /proc. Empty if there is no /proc, in which case only the PID is
+   * compared.
+   */
   readonly startTime: string;
 }
 
-/** The identity of a living process (default: this one); undefined if there is none with that pid. */
+/** Returns the identity of a running process (by default this one), or `undefined` if no process has that PID. */
 export function identityOf(pid: number = process.pid): ProcessIdentity | undefined {
   return signalReaches(pid) ? { pid, startTime: startTimeOf(pid) } : undefined;
 }
 
-/** Does exactly this process still live? A zombie, which waits for its parent to notice, counts as dead. */
+/** Checks whether this exact process is still running. A zombie counts as dead. */
 export function isAlive({ pid, startTime }: ProcessIdentity): boolean {
   return signalReaches(pid) && startTimeOf(pid) === startTime && stateOf(pid) !== 'Z';
 }
@@ -37,7 +40,10 @@ function stateOf(pid: number): string {
   return statOf(pid)[0] ?? '';
 }
 
-/** The fields of /proc/PID/stat from the third on; the second is the name in parentheses and may hold spaces. */
+/**
+ * Returns the fields of /proc/PID/stat from the third onwards. The second is the name in parentheses, which may contain
+ * spaces.
+ */
 function statOf(pid: number): string[] {
   try {
     const text = readFileSync(`/proc/${pid}/stat`, 'utf8');

@@ -3,44 +3,45 @@ import { join, resolve } from 'node:path';
 import { MedicError } from '../../../src/domain/errors.js';
 import { type LockHolder, lockHolder, takeLock } from './lock-file.js';
 
-/** What other verbs need to know of a running instance. */
+/** Details of a running instance that other CLI commands need. */
 export interface InstanceFacts {
-  /** `host:port` of Temporal's front end. */
+  /** `host:port` of the Temporal frontend. */
   readonly address: string;
   readonly namespace: string;
-  /** Begins the name of every task queue of this instance, so that two can share a server. */
+  /** Prefix of all this instance's task queue names, so that two instances can share a server. */
   readonly taskQueuePrefix: string;
-  /** Base of the links into Temporal's web UI; absent when headless. */
+  /** Base URL for links to the Temporal web UI. Omitted when headless. */
   readonly uiUrl?: string;
-  /** Folder of the lab under care; absent when the subject is no lab. */
+  /** Directory of the monitored lab. Omitted if the subject is not a lab. */
   readonly labDir?: string;
-  /** Ports by what they are for. */
+  /** Ports by purpose. */
   readonly ports: Readonly<Record<string, number>>;
-  /** Leaders of the process groups, by name. */
+  /** PIDs of the process group leaders, by name. */
   readonly processes: Readonly<Record<string, number>>;
 }
 
-/** A running instance, as {@link readInstance} finds it. */
+/** A running instance, as returned by {@link readInstance}. */
 export interface RunningInstance extends InstanceFacts {
   readonly pid: number;
-  /** ISO time. */
+  /** Start time in ISO format. */
   readonly since: string;
 }
 
-/** This process's hold on a home folder. */
+/** This process's lock on a home directory. */
 export interface Instance {
   /** Absolute path. */
   readonly home: string;
-  /** Writes down the facts for other verbs; whole, each time. */
+  /** Writes the instance details for other CLI commands, replacing the previous ones atomically. */
   readonly publish: (facts: InstanceFacts) => void;
-  /** Gives the home free. A killed process needs no `close`: its lock counts for nothing. */
+  /** Releases the home directory. A killed process does not need `close`, because its stale lock is ignored. */
   readonly close: () => void;
 }
 
 /**
- * Makes `home` the home of this process.
+ * Locks `home` as this process's home directory.
  *
- * @throws MedicError `MEDIC_INSTANCE_RUNNING` if another living process holds it, `MEDIC_HOME_UNWRITABLE` if it cannot be made or written
+ * @throws MedicError `MEDIC_INSTANCE_RUNNING` if another running process holds the lock, or `MEDIC_HOME_UNWRITABLE` if
+ *   the directory cannot be created or written.
  */
 export function openInstance({ home }: { home: string }): Instance {
   const folder = resolve(home);
@@ -57,16 +58,16 @@ export function openInstance({ home }: { home: string }): Instance {
 }
 
 /**
- * The instance that runs on `home`.
+ * Returns the instance that is running in `home`.
  *
- * @throws MedicError `MEDIC_INSTANCE_NOT_RUNNING` if none does, or if it has not come up yet
+ * @throws MedicError `MEDIC_INSTANCE_NOT_RUNNING` if there is none, or if it is still starting.
  */
 export function readInstance({ home }: { home: string }): RunningInstance {
   const folder = resolve(home);
   const holder = lockHolder(lockFile(folder));
   if (!holder) throw new MedicError('MEDIC_INSTANCE_NOT_RUNNING', `no Medic runs on ${home}`);
   const facts = readFacts(folder);
-  // Facts of another pid were left by an earlier, killed instance.
+  // Details with a different PID were left by an earlier instance that was killed.
   if (facts?.pid === holder.pid) return { ...facts, since: holder.since };
   throw new MedicError(
     'MEDIC_INSTANCE_NOT_RUNNING',
@@ -75,7 +76,7 @@ export function readInstance({ home }: { home: string }): RunningInstance {
   );
 }
 
-/** The process that holds `home`, also while it comes up or ends. */
+/** Returns the process that holds the lock on `home`, even while it is starting or stopping. */
 export const holderOf = (home: string): LockHolder | undefined => lockHolder(lockFile(resolve(home)));
 
 function runningText({ home, pid, since }: { home: string; pid: number; since: string }): string {

@@ -1,14 +1,17 @@
 /**
- * Runs a program that watches no pipe (the Temporal server) and ends it when the parent is gone or asks for it by TERM. The
- * program stays in the keeper's process group, so whoever kills that group gets both.
+ * Runs a program that does not watch the parent pipe (the Temporal server), and stops it when the parent exits or sends
+ * SIGTERM. The program stays in the keeper's process group, so killing that group ends both.
  *
- *     keeper.js COMMAND ARGUMENT...
+ * Usage: keeper.js COMMAND ARGUMENT...
  */
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import { dieWithParent } from './die-with-parent.js';
 
-/** Less than `dieWithParent` waits and than a supervisor does: the program has to be gone before the keeper is. */
+/**
+ * Shorter than the timeouts of `dieWithParent` and the supervisor, because the program must exit before the keeper
+ * does.
+ */
 const TERM_TO_KILL_MS = 1000;
 
 const [command = '', ...args] = process.argv.slice(2);

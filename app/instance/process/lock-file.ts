@@ -1,21 +1,21 @@
 import { linkSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { identityOf, isAlive, type ProcessIdentity } from './identity.js';
 
-/** Who holds a lock, and since when (ISO time). */
+/** The process that holds a lock, and the ISO time at which it took the lock. */
 export interface LockHolder extends ProcessIdentity {
   readonly since: string;
 }
 
-/** What came of {@link takeLock}: ours, or whose it is. */
+/** The result of {@link takeLock}: either the acquired lock or its current holder. */
 export type LockAnswer =
   | { readonly taken: true; readonly release: () => void }
   | { readonly taken: false; readonly holder: LockHolder };
 
 /**
- * Takes a lock for this process. It ends with its holder: the file of a dead process counts for nothing and is taken over.
- * The file appears with its content or not at all (hard link), so nobody reads half of it.
+ * Takes a lock for this process. A lock file left by a dead process is stale and is taken over. The file is created
+ * atomically with a hard link, so readers never see partial content.
  *
- * @param file - in a folder that exists
+ * @param file - Path of the lock file. Its folder must exist.
  */
 export function takeLock(file: string): LockAnswer {
   const draft = `${file}.${process.pid}`;
@@ -27,7 +27,7 @@ export function takeLock(file: string): LockAnswer {
   }
 }
 
-/** The living holder of a lock, if there is one. */
+/** Returns the holder of a lock, if that process is still running. */
 export function lockHolder(file: string): LockHolder | undefined {
   const holder = parse(contentOf(file));
   return holder && isAlive(holder) ? holder : undefined;
@@ -53,7 +53,8 @@ function appears({ file, draft }: { file: string; draft: string }): boolean {
   }
 }
 
-// Another process may have taken over between our reading and our removing; then the file that we moved away is given back.
+// Another process may have taken over the lock between the read and the removal. In that case, the moved file is
+// restored.
 function removeIfStill({ file, found }: { file: string; found: string }): void {
   const aside = `${file}.stale.${process.pid}`;
   try {

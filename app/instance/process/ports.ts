@@ -5,29 +5,29 @@ import { MedicError } from '../../../src/domain/errors.js';
 const LOOPBACK = '127.0.0.1';
 const TRIES = 500;
 
-/** One port: where to begin the search, or the one that a person asked for. */
+/** A port request: either a starting point for the search or a port that the user specified. */
 export interface PortWish {
-  /** What it is for, as in the option and in messages: `--temporal-port`. */
+  /** The CLI option for this port, also used in messages, such as `--temporal-port`. */
   readonly option: string;
-  /** Where the search begins when nothing was asked for. */
+  /** First port to try if none was requested. */
   readonly preferred: number;
   readonly asked?: number;
   /** Ports that the search skips, because something else will listen on them. */
   readonly reserved?: readonly number[];
 }
 
-/** A port of ours until `release` or the end of this process. */
+/** A port that is reserved until `release` is called or this process exits. */
 export interface ClaimedPort {
   readonly port: number;
   readonly release: () => void;
 }
 
 /**
- * A free loopback port: the one asked for, else the next free one from the preferred on. It is claimed against other
- * instances on this machine, because it stays unbound until the process that it is meant for starts, and is unbound again
- * whenever that process is restarted.
+ * Claims a free loopback port: the requested one, or otherwise the first free one from the preferred port upwards. The
+ * claim excludes other instances on this machine, because the port is unbound until its process starts and again during
+ * each restart.
  *
- * @throws MedicError `MEDIC_PORT_TAKEN` if the port asked for is in use, or no port is free
+ * @throws MedicError `MEDIC_PORT_TAKEN` if the requested port is in use or no port is free.
  */
 export async function claimPort(wish: PortWish): Promise<ClaimedPort> {
   for (const port of candidates(wish)) {

@@ -2,28 +2,31 @@ import { constants } from 'node:os';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
-/** Ctrl-C reaches a program under npm twice: from the terminal, and handed on by npm. So soon after the first it is the same one. */
+/**
+ * Under npm, Ctrl-C arrives twice: from the terminal, and forwarded by npm. Signals within this interval count as one.
+ */
 const ONE_ASKING_MS = 500;
 
-/** A signal that asks this process to end. */
+/** A signal that asks this process to exit. */
 export type EndSignal = (typeof SIGNALS)[number];
 
-/** What to do when asked to end. */
+/** Options for handling termination signals. */
 export interface SignalHandling {
-  /** Ends everything in order. The process then exits with 128 + the signal's number (130 for Ctrl-C). */
+  /** Shuts down gracefully. The process then exits with 128 plus the signal number (130 for Ctrl-C). */
   readonly onSignal: (signal: EndSignal) => Promise<void>;
-  /** Default: this process. */
+  /** Defaults to this process. */
   readonly target?: NodeJS.EventEmitter;
-  /** Default: ends this process. */
+  /** Defaults to `process.exit`. */
   readonly exit?: (code: number) => void;
-  /** A clock in ms. Default: this process's. */
+  /** Clock in ms. Defaults to `performance.now`. */
   readonly now?: () => number;
 }
 
 /**
- * Ends in order at the first Ctrl-C, TERM or HUP, and at once at the second (children then end by their leash).
+ * Shuts down gracefully on the first SIGINT, SIGTERM or SIGHUP, and exits immediately on the second. Children then exit
+ * because their parent pipe closes.
  *
- * @returns takes the handlers away again
+ * @returns A function that removes the handlers.
  */
 export function installSignalHandlers({
   onSignal,

@@ -5,60 +5,63 @@ import { isForeignListener } from './listener.js';
 
 const POLL_MS = 100;
 
-/** What happened to a child that nobody had stopped. */
-export type ChildEvent = { readonly name: string } /** It starts as soon as its program is there. */ & (
+/** An event in the life of a child process, other than a requested stop. */
+export type ChildEvent = {
+  readonly name: string;
+} /** The child's program is being downloaded. It starts once that is done. */ & (
   | { readonly what: 'fetching'; readonly words: string }
   | ({ readonly what: 'died' | 'gave-up' } & Ending)
-  /** It is up again. `afterMs`: since its last death; code and signal are those of that death. */
+  /** The child is up again. `afterMs` is the time since its last exit, and the code and signal are from that exit. */
   | ({ readonly what: 'restarted' } & Ending)
 );
 
-/** When to try again. */
+/** Restart backoff settings. */
 export interface BackOff {
-  /** Before the first restart; doubles with each further quick death. */
+  /** Delay before the first restart. It doubles with each further quick exit. */
   readonly firstMs: number;
   readonly maxMs: number;
-  /** A child that ran this long is taken as sound: its next death counts as the first. */
+  /** A child that ran for this long counts as stable, and its backoff is reset. */
   readonly steadyMs: number;
-  /** Restarts in a row before it is left alone. */
+  /** Maximum number of consecutive restarts before giving up. */
   readonly restarts: number;
 }
 
-/** 0.2 s doubling to 10 s, given up after 8 restarts in a row, about half a minute. */
+/** Starts at 0.2 s and doubles up to 10 s. Gives up after 8 consecutive restarts, which takes about half a minute. */
 export const BACK_OFF: BackOff = { firstMs: 200, maxMs: 10_000, steadyMs: 30_000, restarts: 8 };
 
-/** How to know that a child is up. */
+/** A readiness check for a child. */
 export interface Readiness {
-  /** Asked again and again; answers soon, it is not cut off. */
+  /** Polled repeatedly. It must return promptly, because no timeout interrupts it. */
   readonly isUp: () => Promise<boolean>;
   readonly withinMs: number;
   /** The loopback port that `isUp` queries. An answer does not count while another program listens on it. */
   readonly port?: number;
 }
 
-/** Siblings under this process. */
+/** Supervises the children of this process. */
 export interface Supervisor {
   /**
-   * Starts a child and, from then on, starts it again whenever it dies.
+   * Starts a child, and restarts it whenever it exits.
    *
-   * @throws MedicError `MEDIC_PROCESS_NOT_READY` if it ends, or is not up in time, the first time; it is then gone.
-   * `AbortError` after `stop`: a Ctrl-C while Medic comes up must not leave a child that was started too late
+   * @throws MedicError `MEDIC_PROCESS_NOT_READY` if the child exits or times out during its first start. It is no
+   *   longer running in that case.
+   * @throws `AbortError` after `stop`, so that Ctrl-C during startup cannot leave a late child running.
    */
   readonly start: (spec: ChildSpec, readiness?: Readiness) => Promise<void>;
-  /** Ends all, the last started first, and returns when none of their groups is left. */
+  /** Stops all children in reverse start order, and returns once all their process groups are gone. */
   readonly stop: () => Promise<void>;
-  /** Leaders of the process groups that live now, by name. */
+  /** Returns the PIDs of the running process group leaders, by name. */
   readonly processes: () => Record<string, number>;
 }
 
 interface Slot {
   readonly spec: ChildSpec;
-  /** Absent: it is up as soon as it runs. */
+  /** If `undefined`, the child is ready as soon as it is running. */
   readonly readiness: Readiness | undefined;
   child: Child;
 }
 
-/** Runs children as siblings. `report` hears of every death and restart that was not asked for. */
+/** Creates a supervisor for child processes. `report` receives every unexpected exit and every restart. */
 export function createSupervisor({
   report,
   backOff = BACK_OFF,
@@ -93,7 +96,7 @@ export function createSupervisor({
     await pause(delayMs, undefined, { signal: stopping.signal }).catch(() => undefined);
     if (stopping.signal.aborted) return;
     slot.child = startChild(slot.spec);
-    // However long it takes: one that hangs is not ended, as it may be reading what has piled up.
+    // There is no timeout after a restart, because a child that seems hung may be working through a backlog.
     if (slot.readiness && (await becomes(slot.child, slot.readiness)) !== 'up') return;
     const afterMs = Math.round(performance.now() - diedMs);
     report({ name: slot.spec.name, what: 'restarted', ...ending, afterMs });
@@ -121,7 +124,7 @@ async function firstUp({ spec, child }: Slot, readiness: Readiness): Promise<voi
   throw notReady(spec, `was not up within ${withinMs / 1000} s`);
 }
 
-/** Waits until a child is up, has ended, or is late. */
+/** Waits until a child is ready, has exited, or has timed out. */
 async function becomes(
   child: Child,
   { isUp, port }: Readiness,

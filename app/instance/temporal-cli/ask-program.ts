@@ -1,6 +1,6 @@
 import { type ExecFileException, execFile } from 'node:child_process';
 
-/** How a program ended. `code` is null for one that could not be started or was cut off. */
+/** A program's result. `code` is `null` if it could not be started or was killed. */
 export interface Answer {
   readonly code: number | null;
   readonly isLate: boolean;
@@ -8,7 +8,10 @@ export interface Answer {
   readonly output: string;
 }
 
-/** Runs a program to its end and never throws. Not by execa, whose loading alone would double the time of a setup that has nothing to do. */
+/**
+ * Runs a program to completion and never throws. It avoids execa, because loading that alone would double the time of a
+ * no-op setup.
+ */
 export const askProgram = (
   program: string,
   args: readonly string[],
@@ -21,6 +24,6 @@ export const askProgram = (
     child.stdin?.end();
   });
 
-/** Of a program that could not be started `code` is a word like ENOENT. */
+/** Returns the exit code. If the program could not be started, the error's `code` is a string such as ENOENT. */
 const codeOf = (error: ExecFileException | null): number | null =>
   error === null ? 0 : typeof error.code === 'number' ? error.code : null;

@@ -2,7 +2,7 @@ import { chmodSync, copyFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Found, usableCli } from './usable.js';
 
-/** Makes a downloaded binary the `temporal` of `folder`. Whole, whoever else fetches one at the same time. */
+/** Installs a downloaded binary as `temporal` in `folder`. This is atomic, even with concurrent downloads. */
 export async function keepCli(file: string, folder: string): Promise<Found> {
   const target = join(folder, 'temporal');
   const fresh = `${target}.${process.pid}`;

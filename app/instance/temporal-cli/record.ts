@@ -7,10 +7,15 @@ interface CliRecord extends TemporalCli {
   readonly mtimeMs: number;
 }
 
-/** Where the setup of a checkout writes down what it found. An installed package has no such file. */
+/**
+ * Returns the file in which a checkout's setup records the CLI that it found. An installed package has no such file.
+ */
 const recordIn = (root: string): string => join(root, '.cache', 'temporal', 'cli.json');
 
-/** The CLI of the last setup, if that very file (size and time) is still there: saves starting it each time. */
+/**
+ * Returns the CLI from the last setup if its size and modification time are unchanged. This avoids running it on every
+ * start.
+ */
 export function recordedCli(root: string): TemporalCli | undefined {
   try {
     const { path, version, ...file } = JSON.parse(readFileSync(recordIn(root), 'utf8')) as CliRecord;
@@ -21,7 +26,7 @@ export function recordedCli(root: string): TemporalCli | undefined {
   }
 }
 
-/** Writes down which CLI this checkout is to start. */
+/** Records which CLI this checkout should use. */
 export function recordCli(root: string, cli: TemporalCli): void {
   const { size, mtimeMs } = statSync(cli.path);
   const file = recordIn(root);

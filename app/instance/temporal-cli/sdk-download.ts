@@ -1,4 +1,8 @@
-/** Usage: sdk-download.js FOLDER VERSION. Makes the SDK fetch a CLI into FOLDER; the only way it offers is to start a server from it. */
+/**
+ * Makes the SDK download a CLI into FOLDER. The only way that the SDK offers to do this is to start a server.
+ *
+ * Usage: sdk-download.js FOLDER VERSION
+ */
 import { TestWorkflowEnvironment } from '@temporalio/testing';
 import { dieWithParent } from '../process/die-with-parent.js';
 

@@ -13,14 +13,15 @@ const POLL_MS = 250;
 export interface SdkDownload {
   readonly folder: string;
   readonly env: NodeJS.ProcessEnv;
-  /** Default: the one that uses the SDK. */
+  /** The download script. Defaults to the one that uses the SDK. */
   readonly script?: string;
   readonly firstSignMs?: number;
 }
 
 /**
- * Lets the Temporal SDK fetch the CLI into `folder`/temporal. The SDK keeps its own copy for a day only, so ours is moved out.
- * Gives up after 10 s without a sign of a download (a firewall that swallows packets), else after 2 min.
+ * Downloads the CLI to `folder`/temporal through the Temporal SDK. The binary is copied out, because the SDK keeps its
+ * own copy for only a day. Gives up after 10 s if the download has not started, as with a firewall that drops packets,
+ * and otherwise after 2 min.
  */
 export async function downloadBySdk({
   folder,
@@ -44,7 +45,7 @@ export async function downloadBySdk({
   }
 }
 
-/** Waits for the end of the download; or says why it is not waited for any longer. */
+/** Waits for the download to finish. Returns the reason if it times out. */
 async function lateness(
   ended: Promise<Ending>,
   { arrivals, firstSignMs }: { arrivals: string; firstSignMs: number },
@@ -60,7 +61,7 @@ async function lateness(
 
 function reason({ code, signal }: Ending, output: string): string {
   const line = output.split('\n').find((text) => text.includes('Error')) ?? '';
-  // The message repeats the address at each level: `... for url (U): ... for url (U): dns error: why]`.
+  // The message repeats the URL at each level: `... for url (U): ... for url (U): dns error: why]`.
   const cause = line
     .replace(/^.*\): /, '')
     .replace(/\].*$/, '')

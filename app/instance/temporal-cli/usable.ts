@@ -2,25 +2,25 @@ import { accessSync, constants, statSync } from 'node:fs';
 import { delimiter, join, resolve, sep } from 'node:path';
 import { askProgram } from './ask-program.js';
 
-/** The release that Medic runs with where it may choose. */
+/** The CLI version that Medic downloads. */
 export const CLI_VERSION = '1.9.1';
 
-/** The oldest CLI that is accepted; why this one stands in docs/start.md. */
+/** The oldest accepted CLI version. See docs/start.md for the reason. */
 export const CLI_FLOOR = '1.9.1';
 
 const ANSWER_MS = 10_000;
 
-/** A Temporal CLI that answers and is new enough. */
+/** A working Temporal CLI of a supported version. */
 export interface TemporalCli {
-  /** Absolute. */
+  /** Absolute path. */
   readonly path: string;
   readonly version: string;
 }
 
-/** One place where a CLI may be had from: it, or why not. */
+/** The result of checking one source: a CLI, or the reason that there is none. */
 export type Found = { readonly cli: TemporalCli } | { readonly problem: string };
 
-/** Asks a CLI, given as a path or as a name to look up on PATH, for its version. */
+/** Checks a CLI by running it to get its version. The CLI is given as a path or as a name to look up on PATH. */
 export async function usableCli(command: string, env: NodeJS.ProcessEnv = process.env): Promise<Found> {
   const path = locate(command, env.PATH ?? '');
   if (!path) return { problem: command.includes(sep) ? 'no executable file there' : `no \`${command}\` found` };
@@ -31,7 +31,7 @@ export async function usableCli(command: string, env: NodeJS.ProcessEnv = proces
   return { cli: { path, version } };
 }
 
-/** By number: 1.10.0 is newer than 1.9.1. */
+/** Compares versions numerically, so 1.10.0 is newer than 1.9.1. */
 export const isNewEnough = (version: string): boolean => version.localeCompare(CLI_FLOOR, 'en', { numeric: true }) >= 0;
 
 function locate(command: string, searchPath: string): string | undefined {

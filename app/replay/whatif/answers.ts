@@ -29,20 +29,25 @@ export interface AnswersDeps {
   readonly facts: readonly RecordedActivity[];
   readonly replaced: Replaced;
   readonly thinker: Thinker;
-  /** Bodies of pictures. */
+  /** Store that holds the bodies of the recorded cluster states. */
   readonly evidence: Pick<EvidenceStore, 'get' | 'has'>;
   readonly times: TicketTimes;
   readonly service: string;
-  /** `recorded` rulings stand where nothing changed; `always`: a policy is asked about everything. */
+  /**
+   * Controls re-evaluation of proposals. With `unrecorded`, a recorded policy decision is reused if nothing changed.
+   * With `always`, the policy evaluates every proposal.
+   */
   readonly rule: { readonly when: 'always' | 'unrecorded'; judge(ask: RejudgeAsk): Promise<Rejudged> };
-  /** Gets what a person should know about an answer, once each. */
+  /** Receives notes for the user about how an answer was obtained. Each note is shown once. */
   readonly note: (words: string) => void;
 }
 
 /**
- * Answers a run from its record. Nothing is asked of any subject and nothing is run: looks and pictures are those that
- * were recorded while the same had been done to the subject, acts are told and not carried out, samples of a proof are those
- * that followed the same acts. Where nothing of the kind was recorded, it says so.
+ * Answers a run's activities from its recording, without contacting any subject or executing anything.
+ *
+ * Queries and cluster states come from points in the recording where the same actions had been applied to the subject.
+ * Actions are described but not executed. Verification samples are the ones that followed the same actions. If the
+ * recording has no match, the answer is reported as missing.
  */
 export function createAnswers(deps: AnswersDeps): Answers {
   const answers = new FromRecord(deps);
@@ -52,20 +57,23 @@ export function createAnswers(deps: AnswersDeps): Answers {
   };
 }
 
-/** Where an answer comes from, and what was thought of it then. */
+/** An activity result and any divergence from the recording, or a description of what is missing. */
 type Found = { readonly value: unknown; readonly divergence?: Divergence } | { readonly missing: string };
 
 class FromRecord {
   private world: World = UNTOUCHED;
-  /** As the last opening of a turn named it: another one in the picture would say that the turn was reset. */
+  /**
+   * Run ID from the most recent `openTurn` result. A different ID in the cluster state would signal that the turn was
+   * reset.
+   */
   private run = '';
   private readonly sampled = new Map<World, number>();
-  /** The picture that proposals are ruled on. */
+  /** The cluster state against which proposals are evaluated. */
   private picture: { readonly sha256: string; readonly at: number } | null = null;
 
   constructor(private readonly deps: AnswersDeps) {}
 
-  /** As recorded, but for evidence that was replaced. */
+  /** Returns the recorded result, unless its evidence was replaced. */
   before(asked: Asked) {
     const { recorded } = asked;
     if (!recorded) throw new Error(`${asked.name} of turn ${asked.turn} stands before the what-if and is not recorded`);
@@ -90,7 +98,10 @@ class FromRecord {
     };
   }
 
-  /** The record of this place counts only for what was asked there; thinking is always asked anew. */
+  /**
+   * Returns the result recorded at this position, if it answered the same request. A `think` result is returned only if
+   * it completed, and always goes through the thinker again.
+   */
   private recordedFor({ name, input, run, recorded }: Asked): Asked['recorded'] {
     if (!recorded) return null;
     if (name === 'think' && recorded.kind !== 'completed') return null;
@@ -118,12 +129,12 @@ class FromRecord {
         return { value: recorded ?? lease(asked) };
       case 'openTurn':
         return { value: recorded ?? this.opened(asked) };
-      // An answer of a what-if is one that counts.
+      // An approval or denial in a what-if run is always treated as authorised.
       case 'authorise':
         return { value: recorded ?? { kind: 'counts', approvals: (asked.input as AuthoriseInput).approvals } };
       case 'authoriseRequest':
         return { value: recorded ?? { kind: 'counts', signed: false } };
-      // Whatever was remembered then; a story that goes on here leaves nothing to others.
+      // Use the knowledge recalled at the time. A what-if run stores nothing for other tickets.
       case 'recall':
         return { value: recorded ?? NOTHING_KNOWN };
       case 'learn':
@@ -183,7 +194,7 @@ class FromRecord {
     return { value: judgement, ...(recorded ? { divergence } : {}) };
   }
 
-  /** The same steps, proposed while the same had been done. */
+  /** Finds the recorded policy decision for the same steps, proposed after the same actions. */
   private sameProposal({ drafts }: JudgeInput): Judgement | undefined {
     const then = this.deps.facts.find(
       (fact) =>
@@ -195,7 +206,7 @@ class FromRecord {
     return then && resultOf<Judgement>(then);
   }
 
-  /** The answer of the nearest turn, with the id that was allotted now. */
+  /** Returns the result from the nearest turn, with the newly allocated evidence ID. */
   private seen({ name, input, turn }: Asked): Found {
     const { id, call } = input as { id: EvidenceId; call?: Call };
     const same = this.deps.facts.filter(
@@ -213,7 +224,7 @@ class FromRecord {
     return { value: name === 'look' ? value : { ...(this.askable(value) as PictureSeen), run: this.run } };
   }
 
-  /** Of what would be asked first only that which was: the rest would end the story for want of an answer. */
+  /** Keeps only the initial queries that were recorded. Any other query would end the run because it has no answer. */
   private askable(picture: unknown): unknown {
     const { firstLooks = [] } = picture as PictureSeen;
     const isRecorded = (call: Call) =>
@@ -280,7 +291,10 @@ class FromRecord {
 const mayHaveRun = (value: unknown, recorded: Asked['recorded']): boolean =>
   value === undefined ? hasRun({ outcome: recorded }) : (value as ActOutcome).outcome !== 'refused';
 
-/** Asked at the same place of a run that never left its record; what may differ there is what a person changed. */
+/**
+ * Checks whether a request matches the one recorded at the same position, in a run that has not left its recording. The
+ * only possible differences come from changes that a user made.
+ */
 function sameQuestion(name: string, now: unknown, then: unknown): boolean {
   switch (name) {
     case 'judge':
@@ -292,7 +306,10 @@ function sameQuestion(name: string, now: unknown, then: unknown): boolean {
   }
 }
 
-/** At its place in the record it keeps the id that it had: answers name it. */
+/**
+ * Attaches the current proposal to a policy decision. At its recorded position the proposal keeps its original ID,
+ * because recorded approvals refer to it.
+ */
 const withProposal = (judgement: Judgement, { proposal }: JudgeInput, recorded: Judgement | undefined): Judgement => ({
   ...judgement,
   proposal: { ...proposal, id: recorded?.proposal.id ?? proposal.id, steps: judgement.proposal.steps },
@@ -303,7 +320,7 @@ function withId(value: unknown, id: EvidenceId): Evidence | PictureSeen {
   return 'evidence' in seen ? { ...seen, evidence: { ...seen.evidence, id } } : { ...seen, id };
 }
 
-/** Of the same turn, else the last one before it, else the first one after it. */
+/** Picks the activity from the same turn, otherwise the last one before it, otherwise the first one after it. */
 function nearest(facts: readonly RecordedActivity[], turn: number): RecordedActivity | undefined {
   return facts.findLast((fact) => fact.turn <= turn) ?? facts[0];
 }

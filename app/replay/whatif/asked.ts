@@ -1,7 +1,7 @@
 import type { Outcome } from './script.js';
 import type { Resolution } from './stage.js';
 
-/** Where the run first went another way than the record, or was made to. */
+/** The first point at which the run differed from the recording, whether on its own or because of an override. */
 export interface Divergence {
   readonly turn: number;
   /** `what it thinks`, `the policy decision on #1`, `the answer to #1` */
@@ -10,27 +10,30 @@ export interface Divergence {
   readonly now: string;
 }
 
-/** An activity that the run waits for. */
+/** An activity that the run is waiting for. */
 export interface Asked {
   readonly name: string;
   readonly input: unknown;
   readonly turn: number;
-  /** Of the record, by its id. */
+  /** ID of the recorded run. */
   readonly run: string;
-  /** ms since the epoch */
+  /** Milliseconds since the epoch. */
   readonly at: number;
-  /** What became of it in the record, at this very place; `null`: the run has left the record. */
+  /** The outcome recorded at this exact position, or `null` if the run has left the recording. */
   readonly recorded: Outcome | null;
 }
 
 export type Reply =
   | { readonly kind: 'resolved'; readonly resolution: Resolution; readonly divergence?: Divergence }
-  /** Nothing was recorded that could answer it. */
+  /** The recording contains nothing that could answer the activity. */
   | { readonly kind: 'missing'; readonly what: string };
 
-/** Who answers the activities of the run. Before its turn the record does; then this is asked for every one. */
+/**
+ * Supplies results for the run's activities. Results come from the recording until the what-if turn, and from `reply`
+ * after that.
+ */
 export interface Answers {
   reply(asked: Asked): Promise<Reply>;
-  /** What the record answers before the turn, where evidence was replaced. */
+  /** Returns the recorded result of an activity before the what-if turn, with any replaced evidence substituted. */
   before(asked: Asked): Resolution;
 }

@@ -7,18 +7,18 @@ import { type RecordedActivity, resultOf } from './facts.js';
 import { type Recording, serviceOf, thinkingIn } from './recording.js';
 import { type RejudgeDeps, rejudge } from './rejudge.js';
 
-/** One decision of a recorded ticket, beside what it would have been. */
+/** One decision in a recorded ticket, compared with what the decision would be now. */
 export interface BacktestRow {
   readonly ticket: string;
   readonly turn: number;
   /** `#1` or `next step` */
   readonly what: string;
   readonly recorded: string;
-  /** `null`: the archive does not hold what it takes to tell; `reason` says what is missing. */
+  /** `null` if the archive lacks the data needed to decide. In that case `reason` says what is missing. */
   readonly now: string | null;
   readonly differs: boolean;
   readonly reason: string;
-  /** What it cost to find out. */
+  /** Cost of the re-evaluation, in USD. */
   readonly usd: number;
 }
 
@@ -27,7 +27,7 @@ export interface PastTicket {
   readonly evidence: Pick<EvidenceStore, 'get' | 'has'>;
 }
 
-/** Every ruling of a ticket again, by another policy, on the facts of its time. */
+/** Re-evaluates every policy decision in a ticket under another policy, using the facts from that time. */
 export async function backtestPolicy({ recording, evidence }: PastTicket, deps: RejudgeDeps): Promise<BacktestRow[]> {
   const rows: BacktestRow[] = [];
   for (const judged of recording.facts.filter(({ name, outcome }) => name === 'judge' && outcome?.kind === 'completed'))
@@ -60,7 +60,7 @@ async function ruleAgain({ judged, recording, evidence }: PastRuling, deps: Reju
   const again = await rejudge(ask, deps);
   if (again.kind === 'cannot-tell') return cannotTell(again.why);
   const { ruling } = again.judgement;
-  // Said of a rate that could not be counted, it is a guess.
+  // A decision that depends on an incomplete rate count is only a guess.
   if (again.caveat) return cannotTell(`${ruling.kind} ${again.caveat}`);
   return { ...row, now: ruling.kind, differs: ruling.kind !== recorded.ruling.kind, reason: reasonOf(ruling) };
 }
@@ -74,8 +74,8 @@ const pictureBefore = (judged: RecordedActivity, { facts }: Recording): PictureS
 };
 
 /**
- * Every turn of a ticket thought again with another prompt. What rules thought says nothing about a prompt, and a thought that
- * could not be had says nothing either.
+ * Reruns the reasoner on every turn of a ticket with another prompt. Turns decided by rules and turns where reasoning
+ * failed are not rerun, because they say nothing about a prompt.
  */
 export async function backtestPrompt({ recording }: PastTicket, deps: RethinkDeps): Promise<BacktestRow[]> {
   const { id: ticket } = recording.input.filing;

@@ -3,40 +3,42 @@ import type { EvidenceId } from '../../../src/domain/ids.js';
 import type { ActInput, ActOutcome } from '../../../workflows/activity-contract.js';
 import { decoded, type Outcome, outcomeOf, type Script } from './script.js';
 
-/** One activity of a record, with where in the ticket it stood. */
+/** One recorded activity and its position in the ticket. */
 export interface RecordedActivity {
-  /** Id of the event by which it was asked for, in this run of the ticket. */
+  /** ID of the event that scheduled the activity, within this run of the ticket. */
   readonly id: number;
   readonly run: string;
   readonly name: string;
   readonly input: unknown;
-  /** The turn that was open. */
+  /** The turn that was open when the activity was scheduled. */
   readonly turn: number;
-  /** What had been done to the subject before it: two answers are about the same world only where this is the same. */
+  /**
+   * The actions applied to the subject before this activity. Two results are comparable only if this value is equal.
+   */
   readonly world: World;
-  /** ms since the epoch, of the task that asked for it */
+  /** Time of the workflow task that scheduled the activity, in milliseconds since the epoch. */
   readonly askedAt: number;
-  /** `null`: the record ends before it ended. */
+  /** `null` if the recording ends before the activity finished. */
   outcome: Outcome | null;
 }
 
-/** The calls that acts have run so far, as one text. */
+/** The calls that actions have executed so far, joined into one string. */
 export type World = string;
 
 export const UNTOUCHED: World = '';
 
-/** The world after one more act. One of unknown outcome may have run. */
+/** Returns the state after one more action. An action with an unknown outcome counts, because it may have run. */
 export const after = (world: World, { plan }: Pick<ActInput, 'plan'>): World => `${world}\n${callBytes(plan.call)}`;
 
-/** What an activity returned; `undefined` when it failed or did not end. */
+/** Returns the activity's result, or `undefined` if it failed or did not finish. */
 export const resultOf = <T>({ outcome }: Pick<RecordedActivity, 'outcome'>): T | undefined =>
   outcome?.kind === 'completed' ? decoded<T>(outcome.result) : undefined;
 
-/** The id of the evidence that an activity brings; `null`: it brings none. */
+/** Returns the ID of the evidence that the activity produces, or `null` if it produces none. */
 export const evidenceOf = ({ name, input }: Pick<RecordedActivity, 'name' | 'input'>): EvidenceId | null =>
   name === 'look' || name === 'lookAtPicture' ? (input as { id: EvidenceId }).id : null;
 
-/** Everything that a recorded ticket asked for, in the order in which it did, over all of its runs. */
+/** Lists every activity that a recorded ticket scheduled, in order, across all of its runs. */
 export function recordedActivities(scripts: readonly Script[]): RecordedActivity[] {
   const all: RecordedActivity[] = [];
   let turn = 0;
@@ -61,6 +63,6 @@ export function recordedActivities(scripts: readonly Script[]): RecordedActivity
   return all;
 }
 
-/** Refused is the only end that says for certain that nothing ran. */
+/** Checks whether an action may have run. Only a refusal guarantees that it did not. */
 export const hasRun = (activity: Pick<RecordedActivity, 'outcome'>): boolean =>
   resultOf<ActOutcome>(activity)?.outcome !== 'refused';

@@ -4,13 +4,16 @@ import { actsIn, archivedRecording, type Recording } from './recording.js';
 import type { KnownRuns } from './rejudge.js';
 
 export interface KnownRunsOptions {
-  /** `null`: what is archived here is of another instance. */
+  /** `null` if the local archive belongs to another instance. */
   readonly archive: Archive | null;
-  /** Recordings that need not be archived. */
+  /** Additional recordings, which do not have to be in the archive. */
   readonly own: readonly Recording[];
 }
 
-/** What ran over all tickets whose record is here; asked for one ticket, also which older ones are not. */
+/**
+ * Collects the actions run by all tickets recorded locally. The returned function also lists the tickets older than a
+ * given one that have no recording.
+ */
 export async function knownRuns({ archive, own }: KnownRunsOptions): Promise<(of: TicketId) => KnownRuns> {
   const known = new Map<TicketId, Recording>(own.map((recording) => [recording.input.filing.id, recording]));
   for (const id of (await archive?.ids()) ?? []) {
@@ -22,7 +25,7 @@ export async function knownRuns({ archive, own }: KnownRunsOptions): Promise<(of
   return (of) => ({ acts, missing: olderThan(of).filter((id) => !known.has(id)) });
 }
 
-/** Tickets of a subject are numbered without gaps. */
+/** Lists the subject's earlier ticket IDs. A subject's tickets are numbered without gaps. */
 function olderThan(id: TicketId): TicketId[] {
   const { subject, number } = parseTicketId(id) ?? { subject: '', number: 1 };
   return Array.from({ length: number - 1 }, (_, i) => ticketId(subject, i + 1));

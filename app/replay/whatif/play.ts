@@ -8,34 +8,40 @@ import { decoded, type HistoryEvent, type Outcome, outcomeOf, type Payload, type
 import { type PendingActivity, type Performed, payloadOf, Stage, signalJob, updateJob } from './stage.js';
 
 export interface PlayOptions {
-  /** Its runs, the oldest first. */
+  /** The ticket's runs, oldest first. */
   readonly scripts: readonly Script[];
   readonly sandboxes: Pick<Sandboxes, 'open'>;
-  /** From its opening on the run is asked, not told. */
+  /** The turn from which activity results come from `answers.reply` instead of the recording. */
   readonly turn: number;
   readonly answers: Answers;
-  /** Answers every proposal that waits; `null`: as recorded. */
+  /** The answer given to every pending proposal, or `null` to use the recorded answers. */
   readonly answer: Decision['answer'] | null;
   readonly tell: (event: TrailEvent) => void;
 }
 
 export interface Played {
   readonly divergence: Divergence | null;
-  /** `closed`: the ticket is. `record-ends`: it was still open when it was recorded. `stopped`: it could not go on. */
+  /**
+   * The reason the run ended:
+   * - `closed`: the ticket was closed.
+   * - `record-ends`: the ticket was still open when it was recorded.
+   * - `stopped`: the run could not continue.
+   */
   readonly end: 'closed' | 'record-ends' | 'stopped';
-  /** Why it went no further; `null`: the ticket is closed. */
+  /** The reason the run went no further, or `null` if the ticket is closed. */
   readonly stopped: string | null;
 }
 
-/** A ticket that asks for more than this goes round in circles. */
+/** Maximum number of workflow tasks. A ticket that needs more is stuck in a loop. */
 const MOST_TASKS = 2_000;
-/** What one activity takes where the record has no time of it. */
+/** Assumed duration of an activity that has no recorded timing. */
 const STEP_MS = 10;
 
 /**
- * Runs a recorded ticket again: task by task as recorded up to the turn, and from there on with other answers. It stays on
- * the record for as long as the workflow asks for what it asked for then; after that, activities are answered one at
- * a time, timers fire when they are due, and nobody says anything any more.
+ * Replays a recorded ticket task by task up to the given turn, then continues with different answers.
+ *
+ * The run follows the recording for as long as the workflow issues the same commands. After that, activities are
+ * answered one at a time, timers fire when they are due, and no more recorded user messages are delivered.
  */
 export async function play(options: PlayOptions): Promise<Played> {
   const playing = new Playing(options);
@@ -55,15 +61,18 @@ class Playing {
   private length = 0;
   private divergence: Divergence | null = null;
   private missing: string[] = [];
-  /** Number of the proposal that waits for an answer. */
+  /** Number of the proposal that is awaiting approval. */
   private waiting: number | null = null;
   private isHandedOver = false;
-  /** What follows is bookkeeping, and an archive holds no more: it was written in the middle of it. */
+  /**
+   * True once the ticket has closed. Only bookkeeping follows, and the archive ends there because it is written during
+   * that bookkeeping.
+   */
   private isClosed = false;
 
   constructor(private readonly options: PlayOptions) {}
 
-  /** The next run, with what the one before gave it; nothing else of that one is left. */
+  /** Starts the next run with the input passed on by the previous run. No other state of that run carries over. */
   private async enter(script: Script): Promise<void> {
     await this.close();
     this.script = script;
@@ -98,7 +107,7 @@ class Playing {
     return { divergence: this.divergence, end: 'stopped', stopped };
   }
 
-  /** @returns whether the record was left */
+  /** @returns Whether the run left the recording. */
   private async followRecord(): Promise<boolean> {
     const { scripts } = this.options;
     let input = scripts[0]?.input ?? [];
@@ -112,8 +121,10 @@ class Playing {
   }
 
   /**
-   * @param later - tasks of the runs after it
-   * @returns what the next run begins with; `null`: the record has none
+   * Replays one run of the ticket.
+   *
+   * @param later - Tasks of the subsequent runs.
+   * @returns The next run's input, `null` if the recording has no next run, or `'left'` if the run left the recording.
    */
   private async followRun(later: readonly Task[]): Promise<'left' | readonly Payload[] | null> {
     const { tasks } = this.script;
@@ -132,7 +143,7 @@ class Playing {
     return (await this.endRun(last)) ?? this.leaveRecord(last);
   }
 
-  /** A run is archived right before it ends, so that its record lacks the end. */
+  /** Finishes a run whose recording lacks the end, because a run is archived just before it ends. */
   private async endRun({ at, historyLength }: Task): Promise<Performed['next']> {
     const archiving = [...this.stage.activities.values()].find(({ name }) => name === 'archive');
     if (!archiving) return null;
@@ -223,7 +234,10 @@ class Playing {
     }
   }
 
-  /** The turn is counted only once it is opened, which is an activity, too. */
+  /**
+   * Checks whether the what-if turn has been reached. A turn is counted only once it is open, and opening it is itself
+   * an activity.
+   */
   private isLive = (): boolean => this.turn >= this.options.turn || this.isOpening();
 
   private isOpening = (): boolean =>
@@ -231,7 +245,7 @@ class Playing {
       ({ name, input }) => name === 'openTurn' && (input as { turn: number }).turn >= this.options.turn,
     );
 
-  /** An answer that somebody gave is replaced where another one is wanted. */
+  /** Replaces a recorded approval or denial if the what-if specifies a different answer. */
   private substituted<T>(name: string | null | undefined, args: readonly T[] | null | undefined) {
     const given = args ?? [];
     const { answer } = this.options;
@@ -247,7 +261,7 @@ class Playing {
     return [payloadOf({ ...decision, ...saidHere(answer) }) as T];
   }
 
-  /** In the record nobody answers what waits now, and here somebody does. */
+  /** Records a divergence if the pending proposal was never answered in the recording but the what-if answers it. */
   private answerIfNobodyDid(later: readonly Task[]): void {
     const { answer } = this.options;
     if (answer === null || this.waiting === null || !this.isLive() || later.some(decides)) return;
@@ -259,7 +273,7 @@ class Playing {
     };
   }
 
-  /** Off the record. */
+  /** Continues the run after it has left the recording. */
   private async goOn(): Promise<Played> {
     for (let tasks = 0; tasks < MOST_TASKS; tasks += 1) {
       if (this.isClosed) return this.ended();
@@ -272,7 +286,7 @@ class Playing {
     return this.stop(`it went on for more than ${MOST_TASKS} tasks`);
   }
 
-  /** Or why there is none. */
+  /** Returns the next jobs, or the reason there are none. */
   private async nextJobs(): Promise<readonly Job[] | string> {
     const { activities, signals, timers } = this.stage;
     this.at += STEP_MS;
@@ -328,7 +342,7 @@ const STEPS: Readonly<Record<string, string>> = {
   notify: 'tell a person',
 };
 
-/** What activities of these names do; nothing asked for is a wait. */
+/** Describes the named activities in words. An empty list is described as waiting. */
 const inWords = (names: readonly string[]): string =>
   [...new Set(names.map((name) => STEPS[name] ?? name))].join(', ') || 'wait';
 

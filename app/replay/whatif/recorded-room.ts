@@ -7,14 +7,14 @@ import type { TicketTimes } from '../../../workflows/contract.js';
 import { withShipped } from '../../config/playbooks.js';
 
 export interface RecordedRoomOptions {
-  /** Body of the evidence of a picture, as JSON text. */
+  /** Evidence body of a cluster state, as JSON text. */
   readonly picture: string;
   readonly times: TicketTimes;
   /** See `serviceOf`. */
   readonly service: string;
 }
 
-/** A subject of which one picture is left. */
+/** Opens a subject context backed by a single recorded cluster state. */
 export async function openRecordedRoom({ picture, times, service }: RecordedRoomOptions): Promise<Room> {
   const type = typeOfSubject(service);
   const seen: WithDeployed = JSON.parse(picture);

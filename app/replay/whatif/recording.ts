@@ -9,28 +9,32 @@ import { earlierHistories, parseHistory } from '../../client/history.js';
 import { hasRun, type RecordedActivity, recordedActivities, resultOf } from './facts.js';
 import { decoded, type Script, scriptOf } from './script.js';
 
-/** One recorded ticket, taken apart. */
+/** A recorded ticket, parsed into runs and activities. */
 export interface Recording {
-  /** Its runs, the oldest first: a ticket that waits for long goes on in new ones. */
+  /** The ticket's runs, oldest first. A ticket that waits for a long time continues as a new run. */
   readonly scripts: readonly Script[];
   readonly facts: readonly RecordedActivity[];
   readonly input: TicketInput;
 }
 
 export interface RecordingSource {
-  /** JSON text of its last history. */
+  /** JSON text of the last run's history. */
   readonly history: string;
-  /** Those of the runs that it continues, the oldest first. */
+  /** Histories of the earlier runs, oldest first. */
   readonly earlier?: readonly string[];
   readonly workflowId: string;
-  /** For messages. */
+  /** Name of the source, for error messages. */
   readonly source: string;
 }
 
-/** The kind of service that a ticket is about: a subject may have any name. */
+/** Returns the type of service that a ticket is about. A subject's name need not match its type. */
 export const serviceOf = ({ admission, filing }: TicketInput): string => admission.type ?? filing.subject;
 
-/** Throws `MEDIC_HISTORY_UNREADABLE`, also for the history of another kind of workflow. */
+/**
+ * Parses a ticket's histories into a recording.
+ *
+ * @throws `MEDIC_HISTORY_UNREADABLE` if a history is unreadable or belongs to another workflow type.
+ */
 export function readRecording({ history, earlier = [], workflowId, source }: RecordingSource): Recording {
   const scripts = [...earlier, history].map((text) => ({
     ...scriptOf(parseHistory(text, source), source),
@@ -41,7 +45,7 @@ export function readRecording({ history, earlier = [], workflowId, source }: Rec
   return { scripts, facts: recordedActivities(scripts), input };
 }
 
-/** Of an archived ticket, over all of its runs; `null`: its history is not there. */
+/** Loads the recording of an archived ticket across all of its runs. Returns `null` if its history is missing. */
 export async function archivedRecording(
   { ticket: { id: ticket }, history }: Pick<ArchivedTicket, 'ticket' | 'history'>,
   archive: Pick<Archive, 'historyOf'>,
@@ -51,7 +55,7 @@ export async function archivedRecording(
   return readRecording({ history, earlier, workflowId: ticketWorkflowId(ticket), source: ticket });
 }
 
-/** A recorded turn of thinking; `thought` null: it failed, or the record ends before it ended. */
+/** A recorded reasoner call. `thought` is `null` if the call failed or the recording ends before it finished. */
 export interface RecordedThinking {
   readonly activity: RecordedActivity;
   readonly input: Parameters<ThinkActivities['think']>[0];
@@ -67,11 +71,11 @@ export const thinkingIn = ({ facts }: Recording): RecordedThinking[] =>
       thought: resultOf<Thought>(activity) ?? null,
     }));
 
-/** Who thought in this record, the last time; `null`: nobody did. */
+/** Returns the name of the last reasoner that produced a result in this recording, or `null` if none did. */
 export const thinkerOf = (recording: Recording): string | null =>
   thinkingIn(recording).findLast(({ thought }) => thought)?.thought?.reasoner ?? null;
 
-/** What it ran, for the rates of pre-approvals. */
+/** Lists the actions that the ticket ran, for counting against pre-approval rate limits. */
 export const actsIn = ({ facts }: Recording): ActRecord[] =>
   facts
     .filter((fact) => fact.name === 'act' && hasRun(fact))

@@ -15,37 +15,39 @@ import { openRecordedRoom } from './recorded-room.js';
 export interface RejudgeDeps {
   readonly policy: PolicyFile;
   readonly agent: Agent;
-  /** What ran before, over all tickets that are known here. */
+  /** Returns the actions run earlier by all locally known tickets. */
   readonly runs: () => Promise<KnownRuns>;
 }
 
 export interface KnownRuns {
   readonly acts: readonly ActRecord[];
-  /** Older tickets of the subject whose acts are not known: rates may be counted too low. */
+  /** Older tickets of the subject whose actions are unknown. If there are any, rates may be undercounted. */
   readonly missing: readonly string[];
 }
 
 export interface RejudgeAsk {
   readonly input: JudgeInput;
-  /** Body of the picture of the same turn. */
+  /** Body of the cluster state from the same turn. */
   readonly picture: string;
-  /** ms since the epoch: when that picture was there. */
+  /** Time at which that cluster state became available, in milliseconds since the epoch. */
   readonly at: number;
   readonly times: TicketTimes;
   readonly service: string;
-  /** What was ruled then, if it was. */
+  /** The recorded policy decision, if there was one. */
   readonly recorded: Judgement | null;
 }
 
 export type Rejudged =
   | { readonly kind: 'judged'; readonly judgement: Judgement; readonly caveat: string | null }
-  /** The facts that it takes are not in the archive. */
+  /** The archive lacks the facts needed for a decision. */
   | { readonly kind: 'cannot-tell'; readonly why: string };
 
 /**
- * Rules on a recorded proposal with another policy: by the activity and the kernel that rule on live ones, on the picture of
- * the same turn. The picture that the ruling itself was made on is not kept, but its facts are, as the basis: only
- * where the picture of the turn gives the same basis is it known what the policy would have ruled.
+ * Evaluates a recorded proposal under another policy. Uses the same activity and policy engine as live proposals, with
+ * the cluster state from the same turn.
+ *
+ * The cluster state behind the original decision is not stored, but its approval facts are. The result is known only if
+ * the turn's cluster state yields the same approval facts.
  */
 export async function rejudge(ask: RejudgeAsk, deps: RejudgeDeps): Promise<Rejudged> {
   const { recorded } = ask;
@@ -53,7 +55,7 @@ export async function rejudge(ask: RejudgeAsk, deps: RejudgeDeps): Promise<Rejud
   try {
     return await judgeAnew(ask, deps);
   } catch (error) {
-    // A picture of an older version lacks what the present code reads off it.
+    // A cluster state recorded by an older version lacks fields that the current code reads.
     if (!(error instanceof TypeError)) throw error;
     return { kind: 'cannot-tell', why: `the cluster state was read by an older version (${error.message})` };
   }
@@ -74,10 +76,13 @@ async function judgeAnew(ask: RejudgeAsk, deps: RejudgeDeps): Promise<Rejudged> 
   return { kind: 'judged', judgement, caveat: caveatOf(judgement, await deps.runs()) };
 }
 
-/** Facts that got better would have been another ground for a ruling, too. */
+/** Compares approval facts in both directions, because facts that improved could also have changed the decision. */
 const differences = (a: Basis, b: Basis): string[] => [...new Set([...basisChanges(a, b), ...basisChanges(b, a)])];
 
-/** What touches Medic itself is forbidden by every policy, and what that is on its host is not known here. */
+/**
+ * Every policy forbids commands that affect Medic itself. That decision is kept as recorded, because Medic's footprint
+ * on its host is unknown here.
+ */
 const OWN = 'MEDIC_POLICY_SELF';
 
 function judgeOn({ input, at }: RejudgeAsk, deps: RejudgeDeps, room: Room) {
@@ -87,7 +92,7 @@ function judgeOn({ input, at }: RejudgeAsk, deps: RejudgeDeps, room: Room) {
     desk: { recentRuns: async (of) => runsWithin(before((await deps.runs()).acts, at), of, instant(at)) },
     policy: async () => deps.policy,
     agent: async () => deps.agent,
-    // Who may answer is not archived, and is no part of a ruling that policy gives.
+    // The approvers are not archived, and they do not affect the policy decision.
     authority: async () => NOBODY,
     self: SELF,
     now,
@@ -101,7 +106,10 @@ const before = (acts: readonly ActRecord[], at: number) => acts.filter((act) => 
 
 const SELF = { paths: [], endpoints: [], programs: ['medic', 'temporal', 'labd'], pids: [] };
 
-/** An address in a command line is classified by the inventory, which is not archived. */
+/**
+ * Finds an address in a shell command that is not a known endpoint. Addresses are classified using the inventory, which
+ * is not archived.
+ */
 function addressOf({ drafts }: JudgeInput, endpoints: Readonly<Record<string, string>>): string | null {
   const texts = drafts.flatMap((draft) =>
     draft.kind === 'call' && draft.call.kind === 'shell' ? [describeCall(draft.call)] : [],

@@ -10,26 +10,28 @@ import { inActivity } from './activity-context.js';
 import { evidenceOf, type RecordedActivity, resultOf } from './facts.js';
 import { openRecordedRoom } from './recorded-room.js';
 
-/** What looks return in the other world, by the evidence of the record whose body is another one there. */
+/** Replacement query results for the what-if run, keyed by the ID of the recorded evidence that they replace. */
 export type Replaced = ReadonlyMap<EvidenceId, unknown>;
 
 export interface ReplaceOptions {
   readonly facts: readonly RecordedActivity[];
-  /** New bodies. */
+  /** Replacement bodies, by evidence ID. */
   readonly bodies: ReadonlyMap<EvidenceId, string>;
   readonly ticket: TicketId;
   readonly times: TicketTimes;
   readonly service: string;
-  /** Gets the new bodies. */
+  /** Store that receives the replacement bodies. */
   readonly evidence: EvidenceStore;
-  /** Values masked wherever they turn up. */
+  /** Values to redact wherever they appear. */
   readonly secrets: readonly string[];
 }
 
 /**
- * Describes new bodies as the looks would have: redacted, with their line, and a picture with what is broken in it.
+ * Processes replacement bodies as the original queries would have. Each is redacted and given a summary line, and a
+ * cluster state is checked for violations.
  *
- * @throws MedicError `MEDIC_WHATIF_EVIDENCE` for evidence that the record does not have, and for a picture that is none
+ * @throws MedicError `MEDIC_WHATIF_EVIDENCE` if the recording has no such evidence, or if the replacement for a cluster
+ *   state is not a valid cluster state.
  */
 export async function replaceEvidence(options: ReplaceOptions): Promise<Replaced> {
   const replaced = new Map<EvidenceId, unknown>();
@@ -55,7 +57,7 @@ async function answer(
   return describeEvidence({ ...seen, body, ...(says ? { says } : {}) }, { store: evidence, known: secrets });
 }
 
-/** By the activity itself, which looks at the new picture as it would at a subject. */
+/** Processes a replacement cluster state with the real activity, which reads it as it would read a live subject. */
 async function picture(
   options: ReplaceOptions,
   { input, askedAt, run }: RecordedActivity,

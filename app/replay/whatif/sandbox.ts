@@ -12,25 +12,29 @@ import type { Payload } from './script.js';
 export type Job = coresdk.workflow_activation.IWorkflowActivationJob;
 export type Command = coresdk.workflow_commands.IWorkflowCommand;
 
-/** What a workflow is told besides its jobs. */
+/** Activation data that a workflow receives in addition to its jobs. */
 export interface Moment {
-  /** ms since the epoch */
+  /** Milliseconds since the epoch. */
   readonly at: number;
   readonly historyLength: number;
   readonly isReplaying: boolean;
-  /** Its history is long enough for a new run. Absent: it is not. */
+  /**
+   * Whether the history is long enough to continue as a new run.
+   *
+   * @default false
+   */
   readonly continueAsNewSuggested?: boolean;
 }
 
 export interface Activated {
   readonly commands: readonly Command[];
-  /** What it told, in order. */
+  /** Timeline events that the workflow emitted, in order. */
   readonly events: readonly TrailEvent[];
 }
 
 /**
- * The workflow code of the worker, in the sandbox of the worker, without a worker and without a server: whoever holds it
- * tells the workflow what happened and gets what it asks for. Time is what the holder says it is.
+ * Runs the worker's workflow code in the worker's sandbox, without a worker or a server. The caller sends the workflow
+ * its events, receives its commands and controls its clock.
  */
 export interface Sandbox {
   activate(jobs: readonly Job[], moment: Moment): Promise<Activated>;
@@ -38,7 +42,7 @@ export interface Sandbox {
   close(): Promise<void>;
 }
 
-/** Where sandboxes come from: one thread, which loads the workflow code once. */
+/** Creates sandboxes on a single thread, which loads the workflow code once. */
 export interface Sandboxes {
   open(options: SandboxOptions): Promise<Sandbox>;
   close(): Promise<void>;
@@ -49,11 +53,11 @@ export interface SandboxOptions {
   readonly workflowId: string;
   readonly runId: string;
   readonly input: readonly Payload[];
-  /** ms since the epoch */
+  /** Milliseconds since the epoch. */
   readonly startedAt: number;
 }
 
-// The SDK has them, pinned to this version, in CommonJS files only.
+// The SDK provides these internals only as CommonJS files. They are tied to the pinned SDK version.
 const fromCommonJs = createRequire(import.meta.url);
 const { ThreadedVMWorkflowCreator: Creator } = fromCommonJs('@temporalio/worker/lib/workflow/threaded-vm.js') as {
   ThreadedVMWorkflowCreator: typeof ThreadedVMWorkflowCreator;
@@ -66,7 +70,10 @@ const { parseWorkflowCode } = fromCommonJs('@temporalio/worker/lib/worker.js') a
 
 type Timestamp = NonNullable<coresdk.workflow_activation.IWorkflowActivation['timestamp']>;
 
-/** One activation of a ticket takes milliseconds; this is for a machine that is busy with other things. */
+/**
+ * Timeout for one activation. An activation normally takes milliseconds, so this only allows for a heavily loaded
+ * machine.
+ */
 const ACTIVATION_MS = 30_000;
 
 export async function createSandboxes({ bundlePath }: { readonly bundlePath: string }): Promise<Sandboxes> {

@@ -6,30 +6,33 @@ import type { History } from '../../client/history.js';
 export type HistoryEvent = NonNullable<History['events']>[number];
 export type Payload = temporal.api.common.v1.IPayload;
 
-/** A recorded run as the workflow lived it: task by task, what woke it and what it answered. */
+/**
+ * A recorded run from the workflow's point of view. Each task lists the events that woke the workflow and the commands
+ * that it issued.
+ */
 export interface Script {
   readonly workflowId: string;
   readonly runId: string;
   readonly input: readonly Payload[];
-  /** ms since the epoch */
+  /** Milliseconds since the epoch. */
   readonly startedAt: number;
   readonly tasks: readonly Task[];
 }
 
-/** One workflow task that was completed; those that failed or timed out left nothing and are folded into the next one. */
+/** One completed workflow task. Tasks that failed or timed out had no effect and are merged into the next one. */
 export interface Task {
-  /** ms since the epoch: what the workflow took for the present. */
+  /** The current time as the workflow saw it, in milliseconds since the epoch. */
   readonly at: number;
   readonly historyLength: number;
-  /** The server found its history long enough for a new run. */
+  /** Whether the server considered the history long enough to continue as a new run. */
   readonly continueAsNewSuggested: boolean;
-  /** In the order of the history. */
+  /** Events that woke the workflow, in history order. */
   readonly wokenBy: readonly HistoryEvent[];
-  /** Updates that it accepted. */
+  /** Updates that the workflow accepted in this task. */
   readonly updates: readonly Accepted[];
-  /** Names of the patches that it met for the first time. */
+  /** IDs of the patches that the workflow first encountered in this task. */
   readonly patches: readonly string[];
-  /** What it asked for: activities, timers, signals to others, in its order. */
+  /** Activities, timers and signals to other workflows that the task requested, in order. */
   readonly asked: readonly HistoryEvent[];
 }
 
@@ -41,22 +44,29 @@ export interface Accepted {
 
 const eventMs = ({ eventTime }: HistoryEvent): number => msOf(eventTime);
 
-/** Of a time or of a duration as protobuf writes them; whole milliseconds, as the workflow counts them. */
+/** Converts a protobuf timestamp or duration to whole milliseconds, the unit that the workflow uses. */
 export const msOf = (time: { seconds?: unknown; nanos?: number | null } | null | undefined): number =>
   secondsOf(time?.seconds) * 1_000 + Math.floor((time?.nanos ?? 0) / 1e6);
 
-/** A text, a number, or the two halves of one, which lose their methods on the way out of the sandbox. */
+/**
+ * Reads seconds given as a string, a number, or the two halves of a 64-bit integer. Such an integer loses its methods
+ * when it leaves the sandbox.
+ */
 function secondsOf(seconds: unknown): number {
   if (typeof seconds !== 'object' || seconds === null) return Number(seconds ?? 0);
   const { low, high } = seconds as { low: number; high: number };
   return high * 2 ** 32 + (low >>> 0);
 }
 
-/** The first value of a list of payloads. */
+/** Decodes a payload, typically the first in a list. Returns `undefined` if there is none. */
 export const decoded = <T>(payload: Payload | null | undefined): T | undefined =>
   payload ? defaultPayloadConverter.fromPayload<T>(payload) : undefined;
 
-/** Cuts a history into its tasks. Throws `MEDIC_HISTORY_UNREADABLE` for one that does not begin with a start. */
+/**
+ * Splits a history into its workflow tasks.
+ *
+ * @throws `MEDIC_HISTORY_UNREADABLE` if the history does not begin with a start event.
+ */
 export function scriptOf({ events }: History, source: string): Script {
   const all = events ?? [];
   const started = all[0]?.workflowExecutionStartedEventAttributes;
@@ -72,7 +82,7 @@ export function scriptOf({ events }: History, source: string): Script {
 }
 
 function tasksOf(events: readonly HistoryEvent[]): Task[] {
-  // A number of 64 bits is dear to read, and a long history has thousands of events and of tasks.
+  // Convert the IDs once. Reading a 64-bit integer is slow, and a long history has thousands of events and tasks.
   const ids = events.map(({ eventId }) => Number(eventId ?? 0));
   const between = (after: number, before: number) =>
     events.filter((_, i) => (ids[i] ?? 0) > after && (ids[i] ?? 0) < before);
@@ -98,7 +108,10 @@ function tasksOf(events: readonly HistoryEvent[]): Task[] {
   });
 }
 
-/** What a workflow hears; everything else of a history is bookkeeping, or its own doing. */
+/**
+ * Checks whether an event is delivered to the workflow. All other events are bookkeeping or result from the workflow's
+ * own commands.
+ */
 const wakes = (event: HistoryEvent): boolean =>
   outcomeOf(event) !== null ||
   Boolean(
@@ -129,7 +142,7 @@ function patchIn({ markerRecordedEventAttributes: marker }: HistoryEvent): strin
   return patch ? [patch.id] : [];
 }
 
-/** What became of an activity; `null`: the event tells of none. */
+/** The outcome of an activity. `of` is the ID of the event that scheduled it. */
 export type Outcome =
   | { readonly kind: 'completed'; readonly of: number; readonly result: Payload | null }
   | { readonly kind: 'failed' | 'cancelled'; readonly of: number; readonly cause: temporal.api.failure.v1.IFailure };

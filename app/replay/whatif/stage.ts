@@ -4,19 +4,19 @@ import type { TrailEvent } from '../../../src/domain/ticket/trail.js';
 import type { Command, Job, Moment, Sandbox } from './sandbox.js';
 import { type Accepted, decoded, type HistoryEvent, msOf, type Payload } from './script.js';
 
-/** An activity that the workflow waits for. */
+/** An activity that the workflow is waiting for. */
 export interface PendingActivity {
   readonly seq: number;
   readonly name: string;
-  /** Its one argument. */
+  /** The activity's single argument. */
   readonly input: unknown;
-  /** Id of the event by which it was asked for in the record; `null`: the record has no such event. */
+  /** ID of the recorded event that scheduled the activity, or `null` if the recording has no such event. */
   readonly recordedAs: number | null;
 }
 
 interface PendingTimer {
   readonly seq: number;
-  /** ms since the epoch */
+  /** Milliseconds since the epoch. */
   readonly dueAt: number;
   readonly recordedAs: number | null;
 }
@@ -26,23 +26,23 @@ interface PendingSignal {
   readonly recordedAs: number | null;
 }
 
-/** How an activity ended. */
+/** The final result of an activity. */
 export type Resolution =
   | { readonly kind: 'completed'; readonly result: Payload | null }
   | { readonly kind: 'failed' | 'cancelled'; readonly cause: temporal.api.failure.v1.IFailure };
 
-/** What one workflow task brought. */
+/** The result of one workflow task. */
 export interface Performed {
   readonly events: readonly TrailEvent[];
-  /** It asked for just what the record says it asked for. */
+  /** Whether the task issued exactly the commands in the recording. */
   readonly isAsRecorded: boolean;
-  /** What it begins a new run with; `null`: it goes on in this one. */
+  /** Input for the next run if the workflow continued as new, otherwise `null`. */
   readonly next: readonly Payload[] | null;
 }
 
 /**
- * The part of a Temporal server: keeps what the workflow waits for, and turns what happened into what it is told. All
- * of it is in memory, and nothing that the workflow asks for is carried out here.
+ * Plays the role of a Temporal server. Tracks what the workflow is waiting for and converts events into activation
+ * jobs. All state is in memory, and none of the workflow's commands are executed here.
  */
 export class Stage {
   readonly activities = new Map<number, PendingActivity>();
@@ -51,7 +51,11 @@ export class Stage {
 
   constructor(private readonly sandbox: Sandbox) {}
 
-  /** One workflow task. `asked`: what it asked for in the record, in order; `null`: there is no record of it. */
+  /**
+   * Runs one workflow task.
+   *
+   * @param asked - The commands recorded for this task, in order, or `null` if the task is not in the recording.
+   */
   async perform(jobs: readonly Job[], moment: Moment, asked: readonly HistoryEvent[] | null): Promise<Performed> {
     const events: TrailEvent[] = [];
     const commands: Command[] = [];
@@ -86,8 +90,9 @@ export class Stage {
   }
 
   /**
-   * Cancelled without waiting for it: the workflow hears of it within the same task. One whose end came with what made the
-   * workflow cancel it has ended.
+   * Resolves activities that were cancelled without waiting for completion, so that the workflow is notified within the
+   * same task. Skips an activity whose result arrived together with the event that caused the cancellation, because it
+   * has already finished.
    */
   private cancelledAtOnce(now: readonly Command[], all: readonly Command[]): Job[] {
     return now.flatMap(({ requestCancelActivity }) => {
@@ -101,11 +106,11 @@ export class Stage {
     });
   }
 
-  /** Activities whose end is waited for when they are cancelled. */
+  /** Activities for which the workflow waits until cancellation completes. */
   private readonly awaited = new Set<number>();
 
   private register(commands: readonly Command[], at: number, asked: readonly HistoryEvent[]): boolean {
-    // What is asked for and cancelled within one task never reaches a server.
+    // A command that is issued and cancelled within one task never reaches the server.
     const gone = new Set(
       commands.flatMap(({ cancelTimer, requestCancelActivity }) => [
         ...(cancelTimer ? [`timer ${cancelTimer.seq}`] : []),
@@ -153,7 +158,7 @@ export class Stage {
 const isWaitedFor = (command: Command): boolean =>
   Boolean(command.scheduleActivity ?? command.startTimer ?? command.signalExternalWorkflowExecution);
 
-/** Looks are asked side by side, so there their calls must be the same, too. */
+/** Checks whether a command matches a recorded event. Queries run concurrently, so their arguments must match too. */
 function isOf(command: Command, event: HistoryEvent): boolean {
   const scheduled = event.activityTaskScheduledEventAttributes;
   if (command.scheduleActivity) {
@@ -168,7 +173,7 @@ function isOf(command: Command, event: HistoryEvent): boolean {
 
 const textOf = (payload: Payload | null | undefined): string => Buffer.from(payload?.data ?? []).toString('utf8');
 
-/** coresdk's WAIT_CANCELLATION_COMPLETED. */
+/** The value of `WAIT_CANCELLATION_COMPLETED` in coresdk. */
 const WAIT_FOR_IT = 1;
 
 const CANCELLED: Resolution = { kind: 'cancelled', cause: { message: 'cancelled', canceledFailureInfo: {} } };

@@ -7,19 +7,25 @@ import type { Reasoner } from '../../../src/reasoner/reasoner.js';
 import { type ThoughtAgain, thinkAgain } from '../think-again.js';
 
 export interface ThinkerOptions {
-  /** Is this recorded thought, about the very same digest, what would be thought again? Then it is taken, free. */
+  /**
+   * Checks whether the reasoner would return this recorded result again for identical input. If so, the result is
+   * reused at no cost.
+   */
   readonly stands: (recorded: Thought) => boolean;
-  /** `null`: nobody may be asked. */
+  /** `null` if no reasoner may be called. */
   readonly reasoner: Reasoner | null;
   readonly tries: number;
   readonly evidence: Pick<EvidenceStore, 'get'>;
   readonly run: string;
 }
 
-/** Thinks the turns of a what-if; `recorded` is what was thought about the same digest, if it was. */
+/**
+ * Produces reasoner results for the turns of a what-if run. `recorded` is the recorded result for the same input, if
+ * there is one.
+ */
 export interface Thinker {
   think(digest: Digest, recorded: Thought | null): Promise<Thinking>;
-  /** USD that was paid so far. */
+  /** Total cost so far, in USD. */
   readonly spent: number;
 }
 
@@ -41,17 +47,20 @@ export function createThinker({ stands, reasoner, ...deps }: ThinkerOptions): Th
   };
 }
 
-/** A picture of an older version lacks what the present code reads off it. */
+/** Handles a cluster state recorded by an older version, which lacks fields that the current code reads. */
 function unreadable(error: unknown): ThoughtAgain {
   if (!(error instanceof TypeError)) throw error;
   return { thought: null, usd: 0, why: `what was recorded is of an older version (${error.message})` };
 }
 
-/** Only what a reasoner decides and believes, not how it came about. */
+/** Compares only the next step and the hypotheses of two reasoner results, ignoring how they were produced. */
 export const sameThought = (a: Thought, b: Thought): boolean =>
   canonical([a.nextStep, a.hypotheses]) === canonical([b.nextStep, b.hypotheses]);
 
-/** Leads on to the same: looks in another order are told apart, as their evidence has other ids then. */
+/**
+ * Checks whether two reasoner results lead to the same next step. Queries in a different order count as different,
+ * because their evidence gets different IDs.
+ */
 export function leadsTheSameWay(a: Thought, b: Thought): boolean {
   if (!sameStep(stepKey(a.nextStep), stepKey(b.nextStep))) return false;
   if (a.nextStep.kind !== 'look' || b.nextStep.kind !== 'look') return true;

@@ -13,33 +13,36 @@ import { createThinker, type ThinkerOptions } from './thinker.js';
 export interface WhatIfOptions extends Pick<PlayOptions, 'turn' | 'answer'> {
   readonly sandboxes: Sandboxes;
   readonly recording: Recording;
-  /** Its story as it was told then; `null`: only its history is there. */
+  /** The ticket's original timeline, or `null` if only its history is available. */
   readonly trail: readonly TrailEvent[] | null;
-  /** New bodies of its evidence. */
+  /** Replacement bodies for the ticket's evidence. */
   readonly bodies: ReadonlyMap<EvidenceId, string>;
-  /** Bodies of its evidence; new ones are put there, too. */
+  /** Store with the ticket's evidence bodies. Replacement bodies are written to it too. */
   readonly evidence: EvidenceStore;
   readonly thinking: Omit<ThinkerOptions, 'evidence' | 'run'>;
   readonly rule: AnswersDeps['rule'];
-  /** Values masked wherever they turn up. */
+  /** Values to redact wherever they appear. */
   readonly secrets: readonly string[];
-  /** Names whoever asks, in reservations. */
+  /** Identifies the caller in budget reservations. */
   readonly run: string;
 }
 
 export interface WhatIf extends Played {
-  /** What both tell, from the opening of the turn up to where they part. */
+  /** Events shared by both timelines, from the start of the turn until they diverge. */
   readonly common: readonly TrailEvent[];
-  /** What the record tells from there on. */
+  /** Recorded events after the divergence. */
   readonly recorded: readonly TrailEvent[];
-  /** What would have been instead. */
+  /** Events that would have happened instead. */
   readonly now: readonly TrailEvent[];
-  /** What a person should know about the answers. */
+  /** Notes for the user about how the answers were obtained. */
   readonly notes: readonly string[];
   readonly usd: number;
 }
 
-/** Runs a recorded ticket on from one of its turns in another way, beside the way that it went. */
+/**
+ * Reruns a recorded ticket from one of its turns with different inputs, and compares the result with what originally
+ * happened.
+ */
 export async function whatIf(options: WhatIfOptions): Promise<WhatIf> {
   const { recording, turn, evidence } = options;
   const notes = new Set<string>();
@@ -88,7 +91,7 @@ async function tellAll(
   return { events, end };
 }
 
-/** Where the archive lies is not part of what happened. */
+/** Excludes events that only say where files were written, which is not part of what happened. */
 const isStory = ({ type }: TrailEvent): boolean => type !== 'archived' && type !== 'drafted';
 
 function parted(was: readonly TrailEvent[], is: readonly TrailEvent[], turn: number) {

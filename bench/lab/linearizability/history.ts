@@ -1,10 +1,12 @@
 import { type Operation, showOperation } from './operation.js';
 import { checkRegister, type RegisterOptions } from './register.js';
 
-/** A key whose operations no order explains. */
+/** A key whose history is not linearizable. */
 export interface BrokenKey {
   readonly key: string;
-  /** For a person: the operation, what the register may have held, and what was going on around it. */
+  /**
+   * Human-readable description of the failing operation, the register's possible values and the surrounding operations.
+   */
   readonly message: string;
 }
 
@@ -12,18 +14,18 @@ export interface HistoryVerdict {
   readonly broken: readonly BrokenKey[];
   readonly keys: number;
   readonly operations: number;
-  /** States that the search went through, over all keys. */
+  /** Number of states searched across all keys. */
   readonly states: number;
 }
 
-/** Operations shown on each side of the one that nothing explains. */
+/** Number of operations shown on each side of the failing one. */
 const SHOWN = 6;
 
 /**
- * Checks each key by itself: keys are independent registers, so a history is linearizable exactly if every part of it
- * on one key is (Herlihy and Wing 1990, locality).
+ * Checks a history one key at a time. Keys are independent registers, so a history is linearizable if and only if each
+ * key's history is (locality, Herlihy and Wing 1990).
  *
- * @throws HistoryTooHard when the bound is reached for a key; the message names it
+ * @throws HistoryTooHard if a key reaches the state limit. The message names the key.
  */
 export function checkHistory(operations: readonly Operation[], options: RegisterOptions = {}): HistoryVerdict {
   const broken: BrokenKey[] = [];

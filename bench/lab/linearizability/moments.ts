@@ -1,17 +1,20 @@
 import type { Operation, ReadOperation, WriteOperation } from './operation.js';
 
 /**
- * What happens to a register, in order of time. `forget`: nobody can read any more what an operation of unknown outcome
- * wrote, so from here on it makes no difference whether it ever happens.
+ * An event in a register's history. `forget` marks the point after which no read returns the value of a write with an
+ * unknown outcome, so it no longer matters whether that write takes effect.
  */
 export type Moment =
   | { readonly what: 'call' | 'return'; readonly operation: Operation }
   | { readonly what: 'forget'; readonly operation: WriteOperation };
 
-/** At equal times calls come first, so that operations which only touch count as overlapping. */
+/** Calls sort first at equal times, so that operations that only touch count as overlapping. */
 const RANK = { call: 0, return: 1, forget: 2 } as const;
 
-/** The moments of a history of one key. A write of unknown outcome that nobody read later is left out. */
+/**
+ * Returns the time-ordered events of one key's history. Omits writes with an unknown outcome whose value was never read
+ * afterwards.
+ */
 export function momentsOf(operations: readonly Operation[]): Moment[] {
   const lastReads = lastReturns(operations.filter((operation) => operation.kind === 'read'));
   const timed = operations.flatMap((operation): Timed[] => {
@@ -32,7 +35,7 @@ interface Timed {
 
 const returnOf = (operation: Operation, at: number): Timed => ({ at, moment: { what: 'return', operation } });
 
-/** When the last read of each value returned. */
+/** Returns the time at which the last read of each value returned. */
 function lastReturns(reads: readonly ReadOperation[]): Map<string | null, number> {
   const last = new Map<string | null, number>();
   for (const { value, returnedAt } of reads) last.set(value, Math.max(returnedAt, last.get(value) ?? returnedAt));

@@ -4,27 +4,27 @@ export interface WriteOperation {
   readonly key: string;
   readonly value: string;
   readonly calledAt: number;
-  /** Null when nobody knows whether it happened: then it may have, at any time after the call, or never. */
+  /** `null` if the outcome is unknown. The write may then take effect at any time after the call, or never. */
   readonly returnedAt: number | null;
 }
 
-/** A read of one key that was answered; an unanswered one tells nothing and is no operation. */
+/** A completed read of one key. Reads with no response carry no information and are not recorded. */
 export interface ReadOperation {
   readonly kind: 'read';
   readonly key: string;
-  /** Null: the key was not there. */
+  /** `null` if the key did not exist. */
   readonly value: string | null;
   readonly calledAt: number;
   readonly returnedAt: number;
 }
 
 /**
- * What one client did and saw. Both times are of one clock for all clients of a history: the call was made at or after
- * `calledAt`, the answer was there at or before `returnedAt`. Equal times count as overlapping.
+ * A client operation and its result. All clients in a history share one clock. The call was made at or after
+ * `calledAt`, and the response arrived at or before `returnedAt`. Equal times count as overlapping.
  */
 export type Operation = WriteOperation | ReadOperation;
 
-/** `write "v7" 120.5..131` */
+/** Formats an operation, such as `write "v7" 120.5..131`. */
 export function showOperation({ kind, value, calledAt, returnedAt }: Operation): string {
   const what = value === null ? 'nothing' : JSON.stringify(value);
   return `${kind} ${what} ${round(calledAt)}..${returnedAt === null ? '?' : round(returnedAt)}`;

@@ -3,25 +3,27 @@ import type { Operation } from './operation.js';
 
 export interface RecordedClientOptions {
   readonly client: Pick<StoreClient, 'get' | 'put'>;
-  /** Of one clock for all clients of a history. */
+  /** Clock shared by all clients in a history. */
   readonly now: () => number;
   readonly record: (operation: Operation) => void;
 }
 
-/** A client whose operations are recorded; each promise is fulfilled when the outcome is known or given up. */
+/** A client that records its operations. Each promise resolves when the outcome is known or the client gives up. */
 export interface RecordedClient {
   get(key: string): Promise<void>;
   put(key: string, value: string): Promise<void>;
 }
 
-/** After these a write may have happened, or may happen still: the request lies with a store that does not answer. */
+/**
+ * Failures after which a write may have taken effect or may still do so, because an unresponsive store has the request.
+ */
 const UNKNOWN_OUTCOME: ReadonlySet<FailureKind> = new Set(['timeout', 'closed', 'StaleCommand']);
 
 /**
- * Records what a client of the lab's stores is answered. The client tries again by itself; a write that is tried again
- * after an attempt of unknown outcome may take effect twice, so each such attempt is a write of its own here.
+ * Wraps a lab store client to record its operations.
  *
- * Fails when a request had more failures than the client tells of.
+ * The client retries automatically, so a write can take effect twice. Each attempt with an unknown outcome is therefore
+ * recorded as a separate write. A write throws if it had more failures than the client can report.
  */
 export function recordedClient({ client, now, record }: RecordedClientOptions): RecordedClient {
   return {

@@ -1,19 +1,19 @@
 import { type Moment, momentsOf } from './moments.js';
 import type { Operation, WriteOperation } from './operation.js';
 
-/** Outcome of {@link checkRegister}; `states` is how many the search went through. */
+/** Result of {@link checkRegister}. `states` is the number of states searched. */
 export type RegisterVerdict =
   | { readonly linearizable: true; readonly states: number }
   | {
       readonly linearizable: false;
       readonly states: number;
-      /** The first operation that no order explains. */
+      /** The first operation that cannot be linearized. */
       readonly at: Operation;
-      /** What the register may have held when it returned. */
+      /** The register's possible values when that operation returned. */
       readonly held: readonly (string | null)[];
     };
 
-/** The history is too hard for the bound; nothing is known about it. */
+/** Thrown when the search reaches its state limit. The history may or may not be linearizable. */
 export class HistoryTooHard extends Error {
   constructor({ key, states }: { key: string; states: number }) {
     super(`${key}: undecided after ${states} states: let fewer operations overlap on a key, or raise maxStates`);
@@ -21,41 +21,51 @@ export class HistoryTooHard extends Error {
 }
 
 export interface RegisterOptions {
-  /** What the register holds before the first operation. */
+  /** The register's value before the first operation. */
   readonly initial?: string | null;
-  /** States that the search may go through; 1,000,000 by default. */
+  /**
+   * Maximum number of states to search.
+   *
+   * @default 1_000_000
+   */
   readonly maxStates?: number;
 }
 
-/** Default of {@link RegisterOptions.maxStates}. A history of the lab takes a few states for each operation. */
+/** Default for {@link RegisterOptions.maxStates}. A lab history needs a few states per operation. */
 export const MAX_STATES = 1_000_000;
 
-/** What may be the case at a moment: which of the operations under way took effect, and what the register holds. */
+/**
+ * A possible state at one moment, consisting of the register's value and the in-flight operations that have taken
+ * effect.
+ */
 interface State {
-  /** One bit for each operation under way. */
+  /** One bit per in-flight operation. */
   readonly taken: bigint;
   readonly value: string | null;
 }
 
 /**
- * What may be the case, by what the register holds and which of the operations that will return took effect. Of two such
- * states one is enough if it used up fewer writes of unknown outcome: whatever the other leads to, it leads to as well, as
- * such a write may also never happen.
+ * Possible states, grouped by register value and by which of the operations that will return have taken effect.
+ *
+ * Within a group, a state that used a subset of another's unknown-outcome writes replaces it. Such writes may never
+ * happen, so it can reach everything that the other can.
  */
 type States = Map<string, readonly State[]>;
 
 /**
- * Is there an order of the operations on one register, each somewhere between its call and its return, in which every
- * read sees the last write before it? Decided exactly, or not at all.
+ * Checks whether one register's history is linearizable. That requires an order in which each operation takes effect
+ * between its call and its return, and every read sees the preceding write. The result is exact.
  *
- * Just-in-time linearisation (Lowe, Testing for linearizability, 2017): the search goes through the history in time with
- * all states that may be the case, each kept once; an operation takes effect when it returns, or just before another
- * does. For a register two things need not be guessed: a read that sees the present value takes effect at once, and a
- * write whose value nobody will read takes effect just before the next write. Nor is more than needed remembered of writes of
- * unknown outcome ({@link States}).
+ * Uses just-in-time linearisation (Lowe, Testing for linearizability, 2017). The search walks the history in time order
+ * with a deduplicated set of possible states. An operation takes effect when it returns, or just before another one
+ * does.
  *
- * @param operations - of one key, in any order
- * @throws HistoryTooHard when the bound is reached: never a pass
+ * Registers allow two shortcuts. A read that sees the current value takes effect immediately. A write whose value is
+ * never read takes effect just before the next write. States that differ only in unknown-outcome writes are also pruned
+ * (see {@link States}).
+ *
+ * @param operations - Operations on one key, in any order.
+ * @throws HistoryTooHard if the state limit is reached. This never counts as a pass.
  */
 export function checkRegister(operations: readonly Operation[], options: RegisterOptions = {}): RegisterVerdict {
   const { initial = null, maxStates = MAX_STATES } = options;
@@ -80,12 +90,12 @@ export function checkRegister(operations: readonly Operation[], options: Registe
 
 class Search {
   visited = 0;
-  /** Operations under way and their bits. */
+  /** In-flight operations and their bits. */
   private readonly open = new Map<Operation, bigint>();
   private readonly free: bigint[] = [];
-  /** Bits of those that will not return. */
+  /** Bits of the operations that will never return. */
   private unknown = 0n;
-  /** Position of the last return of a read, by the value that it saw. */
+  /** Position at which the last read of each value returned. */
   private readonly lastRead = new Map<string | null, number>();
 
   constructor(
@@ -102,7 +112,7 @@ class Search {
     if (operation.returnedAt === null) this.unknown |= bit;
   }
 
-  /** The states in which `operation` has taken effect, from all in which it may have or not. */
+  /** Returns the states reachable from `states` in which `operation` has taken effect. */
   explain(operation: Operation, states: States, at: number): States {
     const bit = this.open.get(operation) ?? 0n;
     const explained: States = new Map();
@@ -119,7 +129,7 @@ class Search {
     return explained;
   }
 
-  /** An operation is over: its bit means nothing any more. */
+  /** Removes a finished operation and frees its bit. */
   end(operation: Operation, states: States): States {
     const bit = this.open.get(operation) ?? 0n;
     this.open.delete(operation);
@@ -134,7 +144,7 @@ class Search {
     return kept;
   }
 
-  /** Every write that may take effect next and makes a difference: somebody will read it, or it is the one that returns. */
+  /** Returns the next state for each relevant write, meaning one that will be read or the one that is returning. */
   private steps(state: State, { goal, at }: { goal: Operation; at: number }): State[] {
     let settled = state.taken;
     const choices: [WriteOperation, bigint][] = [];
@@ -152,7 +162,7 @@ class Search {
     return (this.lastRead.get(value) ?? -1) >= at;
   }
 
-  /** False if one was there that leads to everything that this one does. */
+  /** Adds a state. Returns false if an existing state already subsumes it. */
   private put(states: States, state: State): boolean {
     const { taken, value } = state;
     const key = `${(taken & ~this.unknown).toString(36)} ${value === null ? '' : `=${value}`}`;

@@ -4,7 +4,7 @@ interface Item {
   run: () => void;
 }
 
-/** Events in virtual time: a binary heap, first come first served at equal times. */
+/** An event queue in virtual time, backed by a binary heap. Events with equal times run in insertion order. */
 export class Agenda {
   now = 0;
   private readonly heap: Item[] = [];
@@ -16,7 +16,7 @@ export class Agenda {
     this.rise(this.heap.length - 1);
   }
 
-  /** Runs what is due up to `until` as long as `goOn()`. */
+  /** Runs the events due up to `until` while `goOn()` returns true. */
   run({ until, goOn }: { until: number; goOn: () => boolean }): void {
     while (goOn()) {
       const first = this.heap[0];

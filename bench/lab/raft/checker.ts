@@ -3,8 +3,8 @@ import type { MachineState } from './machine.js';
 import type { Probe } from './probe.js';
 
 /**
- * What can go wrong: Raft's four safety properties, acknowledged writes, lease reads, what clients see, liveness, and a
- * node's own alarm.
+ * Kinds of failure. They cover Raft's four safety properties, acknowledged writes, lease reads, client-visible
+ * behaviour, liveness and a node's own assertions.
  */
 export type ViolationKind =
   | 'two-leaders'
@@ -19,7 +19,7 @@ export type ViolationKind =
   | 'stuck'
   | 'panic';
 
-/** Thrown at the first violation; ends the simulation. */
+/** Thrown at the first violation to end the simulation. */
 export class Violation extends Error {
   constructor(
     readonly kind: ViolationKind,
@@ -32,27 +32,27 @@ export class Violation extends Error {
 interface Committed {
   entry: Entry;
   digest: number;
-  /** Term of the first member seen to apply it, so it was committed in this term or earlier. */
+  /** Term of the first member seen to apply the entry. The entry was committed in this term or earlier. */
   by: number;
 }
 
-/** What every log must hold that has an entry of this index and term. */
+/** Data on which all logs must agree for an entry with a given index and term. */
 interface Written {
   content: string;
   previousTerm: number | null;
 }
 
-/** Terms stay far below this, so index and term make one number. */
+/** Upper bound on terms, used to pack an index and a term into one number. */
 const TERMS = 2 ** 20;
 
-/** Who says that something is wrong: `clients` know nothing but what they were answered. */
+/** Selects the checks to run. `clients` uses only the responses that clients received. */
 export type Judge = 'everybody' | 'clients';
 
-/** Looks at everything from outside, as no member can. */
+/** Checks the cluster from a global view that no member has. */
 export class Checker {
-  /** Highest index that a client knows of: acknowledged, or seen in a read. */
+  /** Highest index known to a client, from an acknowledgement or a read. */
   floor = 0;
-  /** The last configuration that anybody applied. */
+  /** The newest configuration that any member has applied. */
   newest: Installed;
   private readonly leaders = new Map<number, NodeId>();
   private readonly committed = new Map<number, Committed>();
@@ -70,7 +70,7 @@ export class Checker {
     return this.leaders.size;
   }
 
-  /** Changes of members that were applied. */
+  /** Number of membership changes applied. */
   get changes(): number {
     return this.memberships.size;
   }
@@ -102,7 +102,10 @@ export class Checker {
     this.found('states-differ', `${id} got a snapshot at ${state.index} that is not the committed state`);
   }
 
-  /** Two logs that have an entry of the same index and term are equal up to there: by induction, entry by entry. */
+  /**
+   * Checks log matching: two logs that share an entry's index and term are identical up to that entry. The check is
+   * inductive, one entry at a time.
+   */
   wrote(node: Probe, entries: readonly Entry[]): void {
     for (const entry of entries) {
       const key = entry.index * TERMS + entry.term;
@@ -120,13 +123,19 @@ export class Checker {
     this.floor = Math.max(this.floor, index);
   }
 
-  /** `floor` is what clients knew when the read began, `state` what it was answered from. */
+  /**
+   * Checks for a stale read. `floor` is the index known to clients when the read began, and `state` is the state that
+   * served it.
+   */
   read({ id, floor, state }: { id: NodeId; floor: number; state: MachineState }): void {
     if (state.index < floor) this.found('stale-read', `${id} answered at ${state.index}, known is ${floor}`);
     this.floor = Math.max(this.floor, state.index);
   }
 
-  /** After every event. A paused member leads, but can answer no client until it has caught up with the time. */
+  /**
+   * Checks roles and leases after every event. A paused member can still be leader, but it cannot serve clients until
+   * its clock catches up.
+   */
   roles(members: Iterable<{ node: Probe | null; paused: boolean }>): void {
     const leading: { node: Probe; paused: boolean }[] = [];
     for (const { node, paused } of members) {
@@ -139,7 +148,7 @@ export class Checker {
     if (leading.length > 1) this.leases(leading);
   }
 
-  /** At the end, with every member caught up. */
+  /** Checks the final states once every member has caught up. */
   converged(states: Map<NodeId, MachineState>): void {
     for (const [id, { index, digest }] of states) {
       if (index < this.floor) this.found('write-lost', `${id} ends at ${index}, acknowledged is ${this.floor}`);
@@ -163,7 +172,7 @@ export class Checker {
     this.found('leader-lacks-committed', `${node.id} leads term ${node.term} without ${show(known.entry)}`);
   }
 
-  /** While the newest leader is there, no older one may trust its lease. */
+  /** Checks that no older leader trusts its lease while a newer leader exists. */
   private leases(leading: { node: Probe; paused: boolean }[]): void {
     const newest = leading.reduce((a, b) => (a.node.term > b.node.term ? a : b)).node;
     for (const { node, paused } of leading) {
@@ -178,7 +187,7 @@ export class Checker {
   }
 }
 
-/** `n1 n2 n3, was n1 n4, learning n5`. */
+/** Formats a membership, such as `n1 n2 n3, was n1 n4, learning n5`. */
 export function showMembership({ voters, outgoing, learners, learnersNext }: Membership): string {
   const part = (word: string, ids: readonly NodeId[] | undefined) => (ids ? `, ${word} ${ids.join(' ')}` : '');
   return `${voters.join(' ')}${part('was', outgoing)}${part('learning', learners)}${part('to learn', learnersNext)}`;

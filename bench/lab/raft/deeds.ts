@@ -6,14 +6,14 @@ import type { Random } from './random.js';
 import { TICK } from './time.js';
 import type { World } from './world.js';
 
-/** Does something to a cluster and says what; `null` when there was nothing to do. */
+/** Performs an action on a cluster and returns its description, or `null` if there was nothing to do. */
 export type Deed = (world: World, random: Random) => string | null;
 
-/** More members than that only make a run slow. */
+/** Larger groups only slow a run down. */
 const MOST_VOTERS = 5;
 const MOST_MEMBERS = 8;
 
-/** What clients, operators and bad luck do to a cluster. */
+/** Client requests, operator actions and faults that can be applied to a cluster. */
 export const DEEDS = {
   write(world) {
     return each(world.leaders(), (leader) => leader.write(`w${world.agenda.now}`));
@@ -29,18 +29,20 @@ export const DEEDS = {
     const leader = world.leaders()[0];
     return leader ? world.cut((from, to) => from === leader || to === leader) : null;
   },
-  /** Hears everybody, is heard by nobody; or the other way round. */
+  /** Cuts either all outgoing or all incoming links of one member. */
   muffle(world, random) {
     const victim = random.pick(world.members);
     const isMute = random.chance(0.5);
     return world.cut((from, to) => (isMute ? from : to) === victim);
   },
-  /** A hears B, B does not hear A. */
+  /** Cuts the link between two members in one direction only. */
   cutOneWay(world, random) {
     const [a, b] = [random.pick(world.members), random.pick(world.members)];
     return world.cut((from, to) => from === a && to === b);
   },
-  /** One member gets nothing from the leader, which goes on with the others; those hear both, and restart now and then. */
+  /**
+   * Cuts the link from the leader to one member. The other members can still reach both, and they restart at random.
+   */
   forgetOne(world, random) {
     const leader = world.leaders()[0];
     const forgotten = random.pick(world.members);
@@ -53,7 +55,7 @@ export const DEEDS = {
     }
     return `${cut}; the others restart now and then`;
   },
-  /** Whatever is sent to one member comes so late that it falls behind the others' logs. */
+  /** Delays all messages to one member, so that its log falls behind. */
   slowPeer(world, random) {
     const { id } = random.pick(world.members);
     world.network.slowDown(id);
@@ -73,11 +75,11 @@ export const DEEDS = {
     const leader = world.leaders()[0];
     return leader ? bounce(world, random, leader) : null;
   },
-  /** A power cut for all: what survives is on the platters. */
+  /** Cuts power to all members. Only data on disk survives. */
   crashAll(world, random) {
     return world.members.map((member) => bounce(world, random, member)).join('; ');
   },
-  /** Quick enough that others still count on what this member said before. */
+  /** Restarts a member so quickly that the others still rely on its earlier promises. */
   crashBriefly(world, random) {
     return restart(world, random, random.pick(world.members));
   },
@@ -123,7 +125,7 @@ export const DEEDS = {
   enterJoint(world, random) {
     return change(world, (membership) => reshuffle(world, random, membership));
   },
-  /** The rest of the old half is cut off as soon as the leader knows that the group is joint, before they do. */
+  /** Cuts off the other old voters as soon as the leader commits the joint configuration, before they learn of it. */
   splitHalves(world, random) {
     const leader = world.leaders()[0];
     const old = leader?.node?.membership.voters.filter((id) => id !== leader.id) ?? [];
@@ -152,7 +154,7 @@ export type DeedName = keyof typeof DEEDS;
 
 type Choice = (membership: Membership, leader: NodeId) => ChangeStep[] | null;
 
-/** Every leader is told to change the group; new members are there before the first message reaches them. */
+/** Proposes a membership change to every leader. New members start before the first message reaches them. */
 function change(world: World, choose: Choice): string | null {
   const said = world.leaders().flatMap((leader) => {
     const membership = leader.node?.membership;
@@ -171,7 +173,7 @@ function change(world: World, choose: Choice): string | null {
   return said.length > 0 ? said.join('; ') : null;
 }
 
-/** A new group of the same size, with one of the old. */
+/** Returns steps that replace all voters but one, keeping the group's size. */
 function replaceAllButOne(world: World, random: Random, { voters }: Membership): ChangeStep[] | null {
   const stays = random.pick(voters);
   const leaving = voters.filter((id) => id !== stays);
@@ -182,7 +184,7 @@ function replaceAllButOne(world: World, random: Random, { voters }: Membership):
   ]);
 }
 
-/** Several steps at once, up to a group that shares nobody with the old one. */
+/** Returns a random multi-step change, which may replace every voter. */
 function reshuffle(world: World, random: Random, { voters, learners = [] }: Membership): ChangeStep[] | null {
   const leaving = random.pick([0.3, 1]);
   const steps: ChangeStep[] = [];

@@ -2,7 +2,7 @@ import type { Ready } from '../../../lab/raft/member.js';
 import { blankRestored, persist } from '../../../lab/raft/restored.js';
 import type { RaftRestored } from '../../../lab/raft/types.js';
 
-/** A disk behind a cache: what was not synced before a crash may be lost from the end on. */
+/** A disk with a write cache. A crash can lose any suffix of the unsynced writes. */
 export class Disk {
   private readonly platter: RaftRestored;
   private cache: Ready[] = [];
@@ -20,7 +20,7 @@ export class Disk {
     this.cache = [];
   }
 
-  /** Power is cut: the first `kept` of the unsynced writes happen to be on the platter, the others are gone. */
+  /** Simulates a power cut. The first `kept` unsynced writes survive and the rest are lost. */
   crash(kept: number): void {
     for (const ready of this.cache.slice(0, kept)) persist(this.platter, ready);
     this.cache = [];

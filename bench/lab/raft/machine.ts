@@ -1,17 +1,17 @@
 import type { Entry, Snapshot } from '../../../lab/raft/types.js';
 
-/** Taken once: a global is slow to look up in jest's module context. */
+/** Cached because global lookups are slow in Jest's module context. */
 const { imul } = Math;
 
-/** The replicated state: how far it got, and a digest over every entry on the way, so any difference shows for ever. */
+/** The replicated state. The digest covers every applied entry, so any divergence stays visible. */
 export interface MachineState {
   index: number;
   digest: number;
-  /** What was written last: the register that clients see. */
+  /** The last value written, which is the register that clients see. */
   value: string | null;
 }
 
-/** Before anything was applied. */
+/** The state before any entry is applied. */
 export const BLANK: MachineState = { index: 0, digest: 0, value: null };
 
 export class Machine {
@@ -33,7 +33,7 @@ export class Machine {
   }
 }
 
-/** FNV-1a, 32 bit, going on from `start`. */
+/** Computes a 32-bit FNV-1a hash, continuing from `start`. */
 function hash(text: string, start: number): number {
   let value = start ^ 0x811c9dc5;
   for (let at = 0; at < text.length; at += 1) value = imul(value ^ text.charCodeAt(at), 0x01000193) >>> 0;

@@ -6,15 +6,15 @@ import { plan, type Schedule } from './schedule.js';
 import { simulate } from './simulation.js';
 
 /*
- * The Raft core in simulated trouble.
+ * Runs the Raft core under simulated faults.
  *
- *     npm run raft -- --seed N [--mutant NAME]     one seed, told step by step; shrunk to its fewest events if it fails
- *     npm run raft -- [--from 1] [--seeds 2000]    many seeds, and how fast
- *     npm run raft -- --mutants [--seeds 2000]     after how many seeds each broken implementation is found out
+ * - `npm run raft -- --seed N [--mutant NAME]` traces one seed, and shrinks it to the fewest events if it fails.
+ * - `npm run raft -- [--from 1] [--seeds 2000]` runs many seeds and reports the rate.
+ * - `npm run raft -- --mutants [--seeds 2000]` reports how many seeds it takes to detect each broken implementation.
  *
- * With --clients only the clients' history is judged (and whether the group serves at the end).
+ * `--clients` checks only the client history and whether the group is serving at the end.
  *
- * Exit 1 when a seed fails, or when a mutant is not found out; 2 for a number that is none or a mutant that does not exist.
+ * Exits with 1 if a seed fails or a mutant goes undetected. Exits with 2 for an invalid number or an unknown mutant.
  */
 
 const KNOWN: ReadonlyMap<string, Mutant> = new Map(Object.entries(MUTANTS));

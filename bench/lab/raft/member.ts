@@ -12,15 +12,15 @@ import type { PendingRead, PendingWrite, Recorder } from './recorder.js';
 export interface MemberEnv {
   agenda: Agenda;
   checker: Checker;
-  /** What clients see. */
+  /** Records the client history. */
   recorder: Recorder;
   send: (message: Message) => void;
-  /** Called with an error that a node threw. */
+  /** Called when a node throws. */
   panic: (member: Member, error: unknown) => void;
   counts: Counts;
 }
 
-/** What happened, so a test can tell that a simulation was worth something. */
+/** Event counts that let a test confirm that a simulation exercised the cluster. */
 export interface Counts {
   acknowledged: number;
   reads: number;
@@ -28,13 +28,16 @@ export interface Counts {
   crashes: number;
 }
 
-/** How a member deals with its disk and its clients. */
+/** A member's behaviour towards its disk and its clients. */
 export interface Habits {
-  /** `never`: the mutant that sends before its writes are durable. */
+  /** `never` is the mutant that sends messages before its writes are durable. */
   sync: 'before-sending' | 'never';
-  /** `at-once`: the mutant that does not wait until what was committed when it was asked is applied. */
+  /** `at-once` is the mutant that answers a read before applying everything committed when the read arrived. */
   answers: 'when-applied' | 'at-once';
-  /** `any-entry`: the mutant that does not look whose entry it is that was applied where it had put the client's. */
+  /**
+   * `any-entry` is the mutant that acknowledges a write without checking that the entry applied at its index is the
+   * client's.
+   */
   acknowledges: 'own-entry' | 'any-entry';
 }
 
@@ -43,19 +46,22 @@ export const GOOD_HABITS: Habits = { sync: 'before-sending', answers: 'when-appl
 export interface MemberPlan extends Habits {
   options: RaftOptions;
   Node: typeof Probe;
-  /** Of this member alone: clock, disk and what a crash leaves. */
+  /** This member's own source of randomness for its clock, disk latency and crash losses. */
   random: Random;
-  /** What a founder starts from; a member that joins starts blank. */
+  /** Initial state of a founding member. A member that joins later starts empty. */
   founding?: RaftRestored;
-  /** Applied entries after which the log is compacted. */
+  /** Number of applied entries between log compactions. */
   compactEvery: number;
 }
 
-/** One process around a node, as an adapter would build it: disk, state machine, clients, pauses and crashes. */
+/**
+ * Simulates the process that an adapter would build around a node, with a disk, a state machine, clients, pauses and
+ * crashes.
+ */
 export class Member {
   node: Probe | null = null;
   paused = false;
-  /** Index of the newest change of members that is in force here; that is durable, so a crash does not undo it. */
+  /** Index of the newest membership change in effect on this member. The change is durable, so it survives a crash. */
   knows = 0;
   readonly disk: Disk;
   readonly machine = new Machine();
@@ -83,7 +89,7 @@ export class Member {
     this.node = new this.plan.Node(this.plan.options, restored);
   }
 
-  /** Power cut: memory is gone, and so is what the disk had not synced, from a random point on. */
+  /** Simulates a power cut, which loses memory and a random suffix of the unsynced writes. */
   crash(): void {
     if (!this.node) return;
     this.env.counts.crashes += 1;
@@ -101,12 +107,12 @@ export class Member {
     this.reads = [];
   }
 
-  /** SIGSTOP. What arrives waits in the socket. */
+  /** Simulates SIGSTOP. Incoming messages queue up as they would in a socket. */
   pause(): void {
     this.paused = this.node !== null;
   }
 
-  /** SIGCONT. Missed ticks come first, as the core demands. */
+  /** Simulates SIGCONT. Delivers the missed ticks first, as the core requires. */
   resume(): void {
     if (!this.paused) return;
     this.paused = false;
@@ -129,7 +135,7 @@ export class Member {
     else this.act((node) => node.step(message));
   }
 
-  /** A client wants to write; only somebody who thinks that it leads is worth asking. */
+  /** Submits a client write. Only a member that believes it is the leader accepts it. */
   write(what: string): void {
     const data = `${what} by ${this.id}`;
     this.act((node) => {
@@ -145,7 +151,7 @@ export class Member {
     this.act(() => this.answerReads());
   }
 
-  /** Runs one input and then all work that comes of it. */
+  /** Applies one input and then processes all resulting work. */
   act(input: (node: Probe) => void): void {
     if (!this.node || this.paused) return;
     try {

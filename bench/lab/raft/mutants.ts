@@ -6,13 +6,16 @@ import type { ViolationKind } from './checker.js';
 import type { Habits } from './member.js';
 import { Probe } from './probe.js';
 
-/** A broken implementation that the checker must be able to tell from the real one. Its own alarms do not count. */
+/**
+ * A deliberately broken implementation that the checker must detect. Failures of the mutant's own assertions do not
+ * count.
+ */
 export interface Mutant extends Partial<Habits> {
   Node?: typeof Probe;
   options?: Partial<RaftOptions>;
 }
 
-/** Votes for everybody who asks, also a second time in the same term. */
+/** Votes for every candidate, even twice in the same term. */
 class VotesTwice extends Probe {
   override step(message: Message): void {
     if (message.type === 'vote' && message.term === this.core.term && this.role !== 'leader') this.core.vote = null;
@@ -20,7 +23,7 @@ class VotesTwice extends Probe {
   }
 }
 
-/** Takes every candidate's log for the best there is. */
+/** Treats every candidate's log as up to date. */
 class VotesForOldLogs extends Probe {
   override step(message: Message): void {
     const best = { lastTerm: Number.MAX_SAFE_INTEGER, lastIndex: Number.MAX_SAFE_INTEGER };
@@ -28,7 +31,7 @@ class VotesForOldLogs extends Probe {
   }
 }
 
-/** After a restart elects a new leader at once, while the lease of the old one counts on this member. */
+/** Votes for a new leader straight after a restart, while the old leader's lease still depends on this member. */
 class ForgetsPromise extends Probe {
   constructor(options: RaftOptions, restored: RaftRestored) {
     super(options, restored);
@@ -36,14 +39,14 @@ class ForgetsPromise extends Probe {
   }
 }
 
-/** Counts its lease from the answer instead of from the sending. */
+/** Starts its lease when the reply arrives instead of when the heartbeat was sent. */
 class LeaseFromAnswer extends Probe {
   override step(message: Message): void {
     super.step(message.type === 'heartbeat-reply' ? { ...message, sentAt: this.core.now } : message);
   }
 }
 
-/** Serves reads as long as it thinks that it leads, and never asks whether anybody still follows. */
+/** Serves reads whenever it believes it is the leader, without checking that it still has a quorum. */
 class NoCheckQuorum extends Probe {
   override tick(): void {
     for (const peer of this.core.peers.values()) peer.heardAt = this.core.now;
@@ -59,7 +62,7 @@ class NoCheckQuorum extends Probe {
   }
 }
 
-/** Believes what it has for committed to be all there is, before anything of its own term is. */
+/** Trusts its commit index before it has committed an entry in its own term. */
 class ReadsTooEarly extends Probe {
   override leaseValid(): boolean {
     return this.asIfSettled(() => super.leaseValid());
@@ -78,7 +81,7 @@ class ReadsTooEarly extends Probe {
   }
 }
 
-/** Runs `work` while everybody is counted by another electorate. */
+/** Runs `work` with the node's electorate temporarily replaced. */
 function counting(node: { electorate: Electorate }, other: (real: Electorate) => Electorate, work: () => void): void {
   const real = node.electorate;
   const counted = other(real);
@@ -87,7 +90,7 @@ function counting(node: { electorate: Electorate }, other: (real: Electorate) =>
   if (node.electorate === counted) node.electorate = real;
 }
 
-/** Commits what the new half of a joint configuration holds. */
+/** Commits using only the new half of a joint configuration. */
 class CommitsByNewHalf extends Probe {
   override step(message: Message): void {
     const newHalf = ({ membership: { voters } }: Electorate) => new Electorate({ voters });
@@ -96,7 +99,7 @@ class CommitsByNewHalf extends Probe {
   }
 }
 
-/** Counts what learners hold, towards the same number. */
+/** Counts learners towards a quorum of unchanged size. */
 class LearnersCount extends Electorate {
   override agreed(reachedBy: (voter: NodeId) => number): number {
     const need = (this.membership.voters.length >> 1) + 1;
@@ -116,7 +119,7 @@ class CommitsByLearners extends Probe {
   }
 }
 
-/** Goes on leading after a change that took it out of the group was applied. */
+/** Remains leader after applying a change that removes it from the group. */
 class RemovedLeaderGoesOn extends Probe {
   override advance(): void {
     const { role, term, peers } = this.core;
@@ -129,7 +132,7 @@ class RemovedLeaderGoesOn extends Probe {
   }
 }
 
-/** Leaves the commit of a change of members in the disk's cache. */
+/** Does not sync the commit of a membership change to disk. */
 class LeavesChangeUnsynced extends Probe {
   override ready(): Ready | null {
     const { term, vote } = this.core.lastHardState;
@@ -141,14 +144,14 @@ class LeavesChangeUnsynced extends Probe {
   }
 }
 
-/** Learns nothing from votes about what is committed. */
+/** Ignores the commit index in vote messages. */
 class DeafToVotes extends Probe {
   override step(message: Message): void {
     super.step('commitTerm' in message ? { ...message, commit: 0 } : message);
   }
 }
 
-/** Stands for election although it has not applied a change that it knows to be committed. */
+/** Stands for election without applying a change that it knows is committed. */
 class StandsBehind extends Probe {
   override tick(): void {
     this.asIfApplied(() => super.tick());
@@ -168,15 +171,15 @@ class StandsBehind extends Probe {
 }
 
 export interface KnownMutant extends Mutant {
-  /** What it may look like to everybody. */
+  /** Violation kinds that the mutant may produce when all checks run. */
   shows: ViolationKind[];
-  /** Clients must find it out by themselves, from their answers alone. */
+  /** True if the mutant must be detectable from client responses alone. */
   clientsSee?: true;
-  /** No earlier seed shows it, unless the simulation has changed since: a search may begin here. */
+  /** Seed from which to start searching. No earlier seed detects the mutant unless the simulation has changed. */
   from?: number;
 }
 
-/** By what it does wrong. */
+/** Mutants keyed by a description of their bug. */
 export const MUTANTS = {
   'sends before its log is durable': {
     sync: 'never',

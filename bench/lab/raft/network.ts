@@ -2,13 +2,16 @@ import type { NodeId } from '../../../lab/raft/types.js';
 import { Random } from './random.js';
 import { TICK } from './time.js';
 
-/** How bad the wire is, apart from cut links. Probabilities per message. */
+/** Network conditions other than cut links. Probabilities are per message. */
 export interface Weather {
   loss: number;
   repeat: number;
-  /** Longest usual delay in units of time; every delay is drawn anew, so messages overtake each other. */
+  /** Maximum normal delay in virtual time units. Each delay is drawn independently, so messages can be reordered. */
   maxDelay: number;
-  /** A message that turns up after everybody has forgotten about it; each direction of a link is a straggler's or not. */
+  /**
+   * Probability that a message arrives very late. Applies only to links that are marked as stragglers, separately for
+   * each direction.
+   */
   straggle: number;
 }
 
@@ -18,10 +21,10 @@ interface Link {
   cut: boolean;
 }
 
-/** Directed links, so a member can be deaf without being mute. */
+/** A network of directed links, so that a member can send without being able to receive. */
 export class Network {
   private readonly links = new Map<NodeId, Map<NodeId, Link>>();
-  /** Everything sent to this member takes as long as a straggler's. */
+  /** Member whose incoming messages are all delayed like stragglers. */
   private slow: NodeId | null = null;
 
   constructor(
@@ -46,7 +49,7 @@ export class Network {
     return this.link(from, to).cut;
   }
 
-  /** Delays after which copies of the message arrive; empty if it is lost. */
+  /** Returns the delay for each delivered copy of a message. Empty if the message is lost. */
   arrivals(from: NodeId, to: NodeId): number[] {
     const link = this.link(from, to);
     const { loss, repeat } = this.weather;

@@ -1,6 +1,6 @@
 import { RaftNode } from '../../../lab/raft/node.js';
 
-/** A node whose log the checker can read. The mutants derive from it. */
+/** A node that exposes its log to the checker. The mutants extend it. */
 export class Probe extends RaftNode {
   /** First index held in memory. */
   get heldFrom(): number {
@@ -11,7 +11,7 @@ export class Probe extends RaftNode {
     return this.core.log.termAt(index);
   }
 
-  /** Votes as far as it knows, so it may stand for election. */
+  /** True if the node believes it is a voter, and so may stand for election. */
   get isVoter(): boolean {
     return this.core.isVoter;
   }

@@ -1,7 +1,7 @@
-/** Taken once: a global is slow to look up in jest's module context, and these run millions of times. */
+/** Cached because global lookups are slow in Jest's module context and these run millions of times. */
 const { imul, floor } = Math;
 
-/** Seeded source of everything that looks like chance in a simulation (mulberry32). */
+/** Seeded generator (mulberry32) for all randomness in a simulation. */
 export class Random {
   private state: number;
 
@@ -10,8 +10,8 @@ export class Random {
   }
 
   /**
-   * A source of its own for each thing that has chances. Taking an event out of a schedule then leaves the chances of
-   * everything else as they were, so that a shrunk schedule fails in the same way.
+   * Creates an independent generator for a named component. Removing an event from a schedule then leaves all other
+   * random choices unchanged, so a shrunk schedule fails in the same way.
    */
   static of(seed: number, name: string): Random {
     let mixed = seed >>> 0;
@@ -19,7 +19,7 @@ export class Random {
     return new Random(mixed);
   }
 
-  /** Uniform in [0, 1). A property, so it can be handed to a node as it is. */
+  /** Returns a uniform value in [0, 1). Defined as a property so that it can be passed to a node unbound. */
   readonly next = (): number => {
     this.state = (this.state + 0x6d2b79f5) >>> 0;
     let mixed = this.state;
@@ -28,7 +28,7 @@ export class Random {
     return ((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32;
   };
 
-  /** A whole number with `low <= n <= high`. */
+  /** Returns an integer from `low` to `high`, inclusive. */
   between(low: number, high: number): number {
     return low + floor(this.next() * (high - low + 1));
   }
@@ -37,7 +37,7 @@ export class Random {
     return probability > 0 && this.next() < probability;
   }
 
-  /** Throws on an empty list. */
+  /** Returns a random item. Throws if the list is empty. */
   pick<T>(items: readonly T[]): T {
     const item = items[floor(this.next() * items.length)];
     if (item === undefined) throw new RangeError('nothing to pick from');

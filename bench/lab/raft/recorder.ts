@@ -1,18 +1,18 @@
 import type { Operation } from '../linearizability/operation.js';
 
-/** A write that a member took; unless somebody says that it is done, its outcome stays unknown. */
+/** A write that a member has accepted. Its outcome is unknown until `returned` is called. */
 export interface PendingWrite {
   returned(): void;
 }
 
-/** A read that a member took; unless somebody answers it, it tells nothing. */
+/** A read that a member has accepted. It is recorded only if `returned` is called. */
 export interface PendingRead {
   returned(value: string | null): void;
 }
 
 const KEY = 'the register';
 
-/** What the clients of a simulated group did and saw. Everything happens at a moment of its own, in the order of the calls here. */
+/** Records the client history of a simulated group. Each call gets a unique, increasing timestamp. */
 export class Recorder {
   private readonly recorded: Operation[] = [];
   private moments = 0;

@@ -5,7 +5,7 @@ import type { Settings } from './settings.js';
 import { minimise } from './shrink.js';
 import { simulate } from './simulation.js';
 
-/** What is simulated, apart from the schedule; the true implementation, judged by everybody, if nothing else is said. */
+/** Simulation options other than the schedule. The default is the real implementation with all checks enabled. */
 export interface Trial {
   mutant?: Mutant;
   judge?: Judge;
@@ -14,14 +14,17 @@ export interface Trial {
 export interface Reproduction {
   schedule: Schedule;
   kind: ViolationKind;
-  /** Simulations it took. */
+  /** Number of simulations run. */
   runs: number;
 }
 
-/** Runs of one simulation take some 10 ms, so this is about half a minute. */
+/** One simulation takes roughly 10 ms, so this allows about 30 s. */
 const MAX_RUNS = 3000;
 
-/** The fewest events, and the fairest weather, that still end in the same kind of violation; `null` if there is none. */
+/**
+ * Shrinks a schedule to the fewest events and mildest network conditions that cause the same kind of violation. Returns
+ * `null` if the schedule causes none.
+ */
 export function reproduce(schedule: Schedule, trial: Trial = {}): Reproduction | null {
   const { violation, endedAt } = simulate({ schedule, ...trial });
   if (!violation) return null;
@@ -40,7 +43,7 @@ export function reproduce(schedule: Schedule, trial: Trial = {}): Reproduction |
   return { schedule: { ...best, settings: calmest(best, fails) }, kind, runs: minimal.runs };
 }
 
-/** Takes one trouble of the weather after the other away, if it fails without. */
+/** Removes each network impairment in turn if the schedule still fails without it. */
 function calmest(schedule: Schedule, fails: (candidate: Schedule) => boolean): Settings {
   let { settings } = schedule;
   for (const calm of [{ straggle: 0 }, { repeat: 0 }, { loss: 0 }, { maxDelay: 10 }]) {

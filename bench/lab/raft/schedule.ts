@@ -3,24 +3,24 @@ import { Random } from './random.js';
 import type { Settings } from './settings.js';
 import { TICK } from './time.js';
 
-/** One thing that is done to a cluster. Whom it hits follows from `dice` and from the cluster as it is then. */
+/** An action applied to a cluster. Its target depends on `dice` and on the cluster's state at that time. */
 export interface Event {
   at: number;
   deed: DeedName;
   dice: number;
 }
 
-/** A whole run: everything that happens in it follows from this. */
+/** A complete, deterministic description of a run. */
 export interface Schedule {
   seed: number;
   settings: Settings;
   events: Event[];
 }
 
-/** The time of trouble. */
+/** Duration of the fault injection phase. */
 export const CHAOS = 300 * TICK;
 
-/** The schedule of a seed: the same for ever, as long as nothing here changes. */
+/** Returns the schedule for a seed. It stays the same unless this code changes. */
 export function plan(seed: number): Schedule {
   const random = Random.of(seed, 'plan');
   const settings = settle(random);
@@ -45,7 +45,7 @@ function settle(random: Random): Settings {
   };
 }
 
-/** Without writes logs stay level, and who may lead is left to the leases. */
+/** Generates client requests. Some runs have no writes, so logs stay equal and only leases restrict who may lead. */
 function requests(random: Random): Event[] {
   const writeShare = random.pick([0, 0.05, 0.5]);
   return times(random, { least: 20, most: 2 * TICK }).map((at) => ({
@@ -56,8 +56,8 @@ function requests(random: Random): Event[] {
 }
 
 /**
- * Each run gets its own few of the deeds: rare combinations come up more often than if everything could always happen
- * (swarm testing).
+ * Generates faults from a small random subset per run. This hits rare combinations more often than enabling everything
+ * does (swarm testing).
  */
 function troubles(random: Random): Event[] {
   const names = (Object.keys(DEEDS) as DeedName[]).filter((name) => name !== 'write' && name !== 'read');

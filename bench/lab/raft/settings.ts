@@ -1,14 +1,14 @@
 import type { Weather } from './network.js';
 
-/** What a cluster is like for a whole run. */
+/** Cluster settings for a whole run. */
 export interface Settings {
   founders: number;
   weather: Weather;
   heartbeatTicks: number;
   maxEntriesPerMessage: number;
   trailingEntries: number;
-  /** Applied entries after which a member compacts its log. */
+  /** Number of applied entries between a member's log compactions. */
   compactEvery: number;
-  /** The first election is called by hand. */
+  /** True if the first election is triggered explicitly. */
   called: boolean;
 }

@@ -1,21 +1,21 @@
-/** Outcome of {@link minimise}; `runs` is how often `fails` was asked. */
+/** Result of {@link minimise}. `runs` is the number of calls to `fails`. */
 export interface Minimal<T> {
   items: T[];
   runs: number;
 }
 
 export interface MinimiseOptions<T> {
-  /** Something about these fails. */
+  /** The failing input. */
   items: readonly T[];
-  /** Do these fail in the same way? */
+  /** Checks whether a subset fails in the same way. */
   fails: (items: T[]) => boolean;
-  /** The search ends with what it has after so many questions. */
+  /** Maximum number of calls to `fails`. The search then returns its best result so far. */
   maxRuns: number;
 }
 
 /**
- * A small part of `items` that still fails (delta debugging, Zeller 2002): leaves out ever smaller pieces as long as the
- * rest fails. If it ends before `maxRuns`, no single item can be left out any more.
+ * Finds a small subset of `items` that still fails, by removing ever smaller chunks (delta debugging, Zeller 2002). If
+ * the search ends before `maxRuns`, no single remaining item can be removed.
  */
 export function minimise<T>({ items, fails, maxRuns }: MinimiseOptions<T>): Minimal<T> {
   let kept = [...items];

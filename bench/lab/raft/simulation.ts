@@ -8,29 +8,32 @@ import { CHAOS, type Event, type Schedule } from './schedule.js';
 import { TICK } from './time.js';
 import { World } from './world.js';
 
-/** Time to elect, catch up and commit once all is well: some rounds of elections, far more than ever needed. */
+/**
+ * Time allowed to elect a leader, catch up and commit after the faults end. It covers several election rounds, far more
+ * than is needed.
+ */
 const RECOVERY = 200 * TICK;
 
 export interface SimulationOptions {
   schedule: Schedule;
   mutant?: Mutant;
-  /** `everybody` by default. */
+  /** @default 'everybody' */
   judge?: Judge;
-  /** Gets what happens, in words; `at` in ticks. */
+  /** Receives a description of each event. `at` is in ticks. */
   tell?: (at: number, what: string) => void;
 }
 
 export interface SimulationResult {
   seed: number;
   violation: Violation | null;
-  /** Virtual time at the end or at the violation. */
+  /** Virtual time at which the run ended or the violation occurred. */
   endedAt: number;
   counts: Counts & { elections: number; changes: number };
-  /** Virtual ticks from the end of the chaos until every member had applied a new write. */
+  /** Virtual ticks from the end of fault injection until every member had applied a new write. */
   recoveryTicks: number;
 }
 
-/** Runs one cluster through chaos and back to health. The same schedule gives the same run, to the last message. */
+/** Runs one cluster through faults and recovery. The same schedule produces exactly the same run. */
 export function simulate({ schedule, mutant, judge, tell }: SimulationOptions): SimulationResult {
   const { seed, settings, events } = schedule;
   const world = new World({ seed, settings, mutant, judge, tell });
@@ -60,7 +63,7 @@ function happen(world: World, { deed, dice }: Event): void {
   });
 }
 
-/** Has every member of the group applied what any client knows of? */
+/** Checks whether every group member has applied all entries known to any client. */
 function isLevel(world: World): boolean {
   return world.group().every(({ machine }) => machine.state.index >= world.checker.floor);
 }

@@ -16,17 +16,20 @@ export interface WorldOptions {
   seed: number;
   settings: Settings;
   mutant?: Mutant;
-  /** `everybody` by default. */
+  /** @default 'everybody' */
   judge?: Judge;
-  /** Gets what happens, in words; `at` in ticks. */
+  /** Receives a description of each event. `at` is in ticks. */
   tell?: (at: number, what: string) => void;
 }
 
-/** Every founder starts from the same snapshot, as the stores' regions do, so that the group can change its members. */
+/**
+ * All founding members start from the same snapshot, as the stores' regions do, so that the group can change its
+ * membership.
+ */
 const FOUNDING_INDEX = 5;
 const SWEEP_EVERY = 10 * TICK;
 
-/** A cluster on one agenda. Its chances follow from the seed; what is done to it comes from outside. */
+/** A simulated cluster on one event queue. Its randomness comes from the seed, and the caller applies the faults. */
 export class World {
   readonly agenda = new Agenda();
   readonly counts: Counts = { acknowledged: 0, reads: 0, installs: 0, crashes: 0 };
@@ -50,7 +53,7 @@ export class World {
     this.env = this.environment();
   }
 
-  /** Starts every founder and its clock. */
+  /** Starts each founding member and its clock. */
   begin(): void {
     for (const id of this.founders) this.add(id, foundingDisk(this.founders));
     if (this.options.settings.called) this.observe(() => this.members[0]?.act((node) => node.campaign()));
@@ -61,13 +64,15 @@ export class World {
     return this.members.filter(({ node, paused }) => node?.role === 'leader' && !paused);
   }
 
-  /** A name that no member ever had: a member that comes back blank has forgotten its votes. */
+  /**
+   * Returns an unused ID. IDs are never reused, because a member that returned empty would have forgotten its votes.
+   */
   newId(): NodeId {
     this.ids += 1;
     return `n${this.ids}`;
   }
 
-  /** A member that is to be added to the group; nothing if it is there. */
+  /** Starts a member that is about to join the group, unless it already exists. */
   join(id: NodeId): void {
     if (!this.byId.has(id)) this.add(id);
   }
@@ -76,14 +81,14 @@ export class World {
     if (!member.node && this.byId.has(member.id)) this.observe(() => member.start());
   }
 
-  /** What a deed does later; dropped if the chaos ends before. */
+  /** Schedules a follow-up action, which is dropped if fault injection ends first. */
   unlessCalm(delay: number, run: () => void): void {
     this.agenda.later(delay, () => {
       if (!this.isCalm) this.observe(run);
     });
   }
 
-  /** Cuts exactly the links that `isCut` names, and says which. */
+  /** Cuts exactly the links that `isCut` selects and returns a description of them. */
   cut(isCut: (from: Member, to: Member) => boolean): string {
     this.network.heal();
     const links: string[] = [];
@@ -97,7 +102,7 @@ export class World {
     return `cut ${links.join(' ') || 'nothing'}`;
   }
 
-  /** Ends the chaos, brings everybody back and lets clients write. */
+  /** Ends fault injection, restores all members and starts client writes. */
   calm(): void {
     this.isCalm = true;
     this.network.heal();
@@ -119,7 +124,7 @@ export class World {
     this.agenda.run({ until, goOn: () => this.violation === null && goOn() });
   }
 
-  /** Runs a piece of the world and looks at the result; the first violation ends it. */
+  /** Runs one step of the simulation and checks the result. The first violation ends the run. */
   observe(piece: () => void): void {
     try {
       piece();
@@ -130,7 +135,7 @@ export class World {
     if (this.options.tell) this.tellChanges();
   }
 
-  /** For whoever reads along. */
+  /** Sends a message to the trace callback, if there is one. */
   tell(what: string): void {
     this.options.tell?.(this.agenda.now / TICK, what);
   }
@@ -144,7 +149,9 @@ export class World {
     this.agenda.later(TICK, () => this.ask());
   }
 
-  /** Who was removed may go once everybody who stays knows of it, as `RaftMember.proposeChange` demands. */
+  /**
+   * Shuts down removed members once all remaining members know of the removal, as `RaftMember.proposeChange` requires.
+   */
   private sweep(): void {
     const { index } = this.checker.newest;
     const group = this.group();
@@ -209,7 +216,10 @@ export class World {
     this.agenda.later(1, () => this.observe(() => sender.act((node) => node.reportUnreachable(to))));
   }
 
-  /** Each tick takes between a fast and a slow one, so clocks drift apart as far as is allowed and no further. */
+  /**
+   * Schedules a member's ticks with random lengths between `TICK` and `SLOW_TICK`, so that clocks drift within the
+   * allowed limit.
+   */
   private schedule(member: Member, random: Random): void {
     this.agenda.later(random.between(TICK, SLOW_TICK), () => {
       if (!this.byId.has(member.id)) return;
@@ -218,7 +228,10 @@ export class World {
     });
   }
 
-  /** A node's own alarm is a violation; of a mutant only what the checker finds counts, so there the process just dies. */
+  /**
+   * Handles an error thrown by a node. It is a violation in the real implementation. A mutant just crashes, because
+   * only the checker's findings count against it.
+   */
   private panic(member: Member, error: unknown): void {
     if (error instanceof Violation || !this.options.mutant) {
       this.fail(error);

@@ -2,7 +2,7 @@ import type { FailureKind } from '../../../lab/store/client.js';
 import type { Load, LoadCounters } from '../../../lab/store/load.js';
 import type { Row } from './rows.js';
 
-/** The kinds of the lab's client in the words of a client of the real cluster. */
+/** Maps the lab client's failure kinds to the wording of a real cluster's client. */
 const WORDS: Readonly<Record<FailureKind, string>> = {
   refused: 'rpc Unavailable: connection refused',
   closed: 'rpc Unavailable: other',
@@ -15,7 +15,7 @@ const WORDS: Readonly<Record<FailureKind, string>> = {
   'no-region': 'no region',
 };
 
-/** What the load client met since it was asked last, as the parts of a row. */
+/** Creates a function that returns the load client's results since its previous call, as row fields. */
 export function clientWatch(load: Load): () => Pick<Row, 'c' | 'err'> {
   let last = load.counters();
   return () => {

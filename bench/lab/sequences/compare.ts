@@ -3,7 +3,7 @@ import type { Phase, Seen } from './sequence.js';
 
 export type Verdict = 'agrees' | 'earlier' | 'later' | 'only real' | 'only stand-in';
 
-/** One event in both recordings; null where it never came. */
+/** An event's time in both recordings. A time is `null` if the event never occurred. */
 export interface Compared {
   readonly phase: Phase;
   readonly event: string;
@@ -13,16 +13,19 @@ export interface Compared {
 }
 
 export interface Comparison {
-  /** In the order of the real cluster. */
+  /** Events in the order in which they occurred on the real cluster. */
   readonly events: readonly Compared[];
-  /** Events, each in time by itself, that follow each other on the real cluster and came the other way round, as `A < B`. */
+  /**
+   * Pairs of events that were each within tolerance but occurred in the opposite order in the simulator. Written as `A
+   * < B`, in the real cluster's order.
+   */
   readonly swapped: readonly string[];
 }
 
-/** Two events that the real cluster showed closer together than this may come in either order. */
+/** Events less than this far apart on the real cluster may occur in either order. */
 const CLOSE_S = 5;
 
-/** Holds what the stand-in showed against what the real cluster showed, by order and by each event's own tolerance. */
+/** Compares the simulator's events with the real cluster's, by order and by each event's time tolerance. */
 export function compareSequences({ real, standIn }: { real: readonly Seen[]; standIn: readonly Seen[] }): Comparison {
   const shared = real.flatMap((seen) => {
     const other = standIn.find((one) => isSameEvent(one, seen));
@@ -45,7 +48,7 @@ export function compareSequences({ real, standIn }: { real: readonly Seen[]; sta
   return { events: events.sort(byPhaseAndTime), swapped };
 }
 
-/** What does not agree, each as one line that stays the same while nothing changes but times. */
+/** Returns one line per difference. The lines contain no times, so they are stable across runs. */
 export function differencesOf({ events, swapped }: Comparison): string[] {
   const disagreeing = events.filter(({ verdict }) => verdict !== 'agrees');
   return [

@@ -1,39 +1,42 @@
 import { NO_ANSWER, type Row, type StoreCell } from './rows.js';
 
-/** The store that is hit; its number is its place in `proc` and `status_ms`. */
+/** The targeted store. `number` is its index in `proc` and `status_ms`. */
 export interface Target {
   readonly id: string;
   readonly number: number;
 }
 
-/** A row with what an event may compare it to. */
+/** A row and the context that an event can compare it with. */
 export interface Scene {
   readonly row: Row;
-  /** The row right before. */
+  /** The previous row. */
   readonly last: Row;
   /** The row before the fault. */
   readonly before: Row;
-  /** Null for faults of PD. */
+  /** `null` for PD faults. */
   readonly target: Target | null;
   readonly pdLeaderBefore: string;
 }
 
-/** Something that can be told apart in a row. */
+/** An event that can be detected in a row. */
 export interface SequenceEvent {
   readonly name: string;
-  /** Stand-in and real cluster agree when their times differ by no more, in seconds of the profile `real`. */
+  /** Maximum time difference at which the simulator and the real cluster agree, in seconds of the `real` profile. */
   readonly toleranceS: number;
   holds(scene: Scene): boolean;
 }
 
-/** Three rows: what follows at once is seen in the first or second. */
+/** Tolerance of three rows. An immediate effect appears in the first or second. */
 const AT_ONCE = 3;
-/** The time of an election is drawn from 10 to 20 s. */
+/** The election timeout is random, between 10 and 20 s. */
 const ELECTION = 6;
-/** Comes with a store's heartbeat, every 10 s, each store at a time of its own. */
+/** Tolerance for data that arrives with store heartbeats. Each store sends one every 10 s on its own schedule. */
 const HEARTBEAT = 10;
 
-/** A network_slow_score that says something. A rise counts, leftovers of earlier faults do not. */
+/**
+ * Threshold for a significant network_slow_score. The score must also have risen, so that leftovers from earlier faults
+ * do not count.
+ */
 const SLOW = 80;
 const RISE = 10;
 
@@ -43,7 +46,7 @@ const event = (name: string, toleranceS: number, holds: (scene: Scene) => boolea
   holds,
 });
 
-/** An event of the target's line in PD's list. */
+/** Builds an event that tests the target's entry in PD's store list. */
 const ofTarget = (
   name: string,
   toleranceS: number,
@@ -60,7 +63,10 @@ const ofStores = (name: string, holds: (cells: readonly StoreCell[], scene: Scen
     return cells.length > 0 && holds(cells, scene);
   });
 
-/** In two rows in a row: a single late attempt is everyday life of a busy machine. */
+/**
+ * Builds a client error event. It requires two consecutive rows, because a single slow attempt is normal on a busy
+ * machine.
+ */
 const client = (name: string, kind: RegExp): SequenceEvent =>
   event(name, AT_ONCE, ({ row, last }) =>
     [row, last].every(({ err }) => Object.keys(err).some((key) => kind.test(key))),
@@ -69,12 +75,12 @@ const client = (name: string, kind: RegExp): SequenceEvent =>
 const operators = (name: string): SequenceEvent =>
   event(`operators ${name}`, AT_ONCE, ({ row: { ops } }) => Object.keys(ops).some((key) => key.startsWith(name)));
 
-/** From the fault to its healing. `T` is the store that is hit. */
+/** Events between the fault and its healing. `T` is the targeted store. */
 export const DURING: readonly SequenceEvent[] = [
   event('process of T gone', AT_ONCE, ({ row, target }) => '-Z'.includes(row.proc[target?.number ?? -1] ?? 'S')),
   event('process of T stopped', AT_ONCE, ({ row, target }) => row.proc[target?.number ?? -1] === 'T'),
   event('status of T refused', AT_ONCE, ({ row, target }) => row.status_ms[target?.number ?? -1] === 'refused'),
-  // A single row may be late because of the recorder.
+  // A timeout in a single row may be caused by the recorder.
   event('status of T silent', AT_ONCE, ({ row, last, target }) =>
     [row, last].every(({ status_ms }) => status_ms[target?.number ?? -1] === 'timeout'),
   ),
@@ -121,7 +127,7 @@ export const DURING: readonly SequenceEvent[] = [
   operators('evict-stopping-store'),
 ];
 
-/** After the healing. An event counts only if it did not hold in the last row before. */
+/** Events after healing. An event counts only if it was not already true in the last row before healing. */
 export const AFTER: readonly SequenceEvent[] = [
   event('status of T answers', AT_ONCE, ({ row, target }) => typeof row.status_ms[target?.number ?? -1] === 'number'),
   event('nothing pending', ELECTION, ({ row, before }) => pendingIn(row) <= pendingIn(before)),
@@ -135,7 +141,7 @@ export const AFTER: readonly SequenceEvent[] = [
   ofStores('every store has a slow_score', (cells) => cells.every((cell) => cell[4] > 0)),
 ];
 
-/** PD with an empty list knows nothing of anybody. */
+/** Checks that all stores are Up. An empty list means that PD has no information, so it does not count. */
 function areUp(cells: readonly StoreCell[]): boolean {
   return cells.length > 0 && cells.every(([state]) => state === 'Up');
 }
@@ -150,7 +156,10 @@ const leadersIn = (row: Row): string[] => answers(row).filter((answer) => /^pd-?
 
 const pendingIn = ({ check }: Row): number => (check === NO_ANSWER ? 0 : (check['pending-peer'] ?? 0));
 
-/** How many stores report a high score about the target that has risen since before the fault. */
+/**
+ * Counts the stores that report a high network slow score for the target, where the score has risen since before the
+ * fault.
+ */
 function reportersOf({ row, before, target }: Scene): number {
   if (target === null) return 0;
   const leftovers = new Map(cellsOf(before.stores));

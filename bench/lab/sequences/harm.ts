@@ -6,18 +6,18 @@ import type { Lab } from '../../../lab/labd/client.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import type { Harm } from './scenes.js';
 
-/** What was done, and how it is undone. */
+/** An applied fault and the means to undo it. */
 export interface Done {
-  /** In words that name the store that was hit. */
+  /** Description that names the targeted store. */
   readonly what: string;
-  /** Epoch ms. */
+  /** Injection time in epoch milliseconds. */
   readonly at: number;
   heal(): Promise<void>;
 }
 
 export interface HarmOptions {
   readonly lab: Lab;
-  /** The store that leads most. */
+  /** The store with the most leaders. */
   readonly most: string;
   readonly target: TargetWish;
   readonly folder: string;
@@ -25,12 +25,12 @@ export interface HarmOptions {
 
 const nothing = async () => {};
 
-/** A store that is a Tombstone is not taken back: the real PD answered 410, too. */
+/** Ignores the error from trying to restore a Tombstone store. The real PD also responded with 410. */
 function tooLate(error: unknown): void {
   if (!(error instanceof MedicError && error.code === 'MEDIC_CHAOS_TARGET')) throw error;
 }
 
-/** Does it; a restart is over when the store is started again. */
+/** Applies a fault. A restart is complete once the store has started again. */
 export async function doHarm(harm: Harm, { lab, most, target, folder }: HarmOptions): Promise<Done> {
   const at = Date.now();
   if (harm.kind === 'nothing') return { what: 'no fault', at, heal: nothing };

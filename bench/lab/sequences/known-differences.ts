@@ -1,4 +1,4 @@
-/** A difference that is there, by the line of `differencesOf`, and why. */
+/** A known difference, given as a line from `differencesOf`, and its explanation. */
 export interface KnownDifference {
   readonly what: string;
   readonly why: string;
@@ -6,7 +6,7 @@ export interface KnownDifference {
 
 const STARTS = 'starting a process takes 1 to 2 s of real time on a busy machine, which counts five times here';
 const NO_BALANCE = 'leaders that differ by up to 10 stay where they are, and 24 on four stores do not differ by more';
-/** By fault. A difference that is not listed here, and a listed one that is gone, fails a test. */
+/** Known differences keyed by fault. A test fails if a difference is not listed or a listed one no longer occurs. */
 export const KNOWN_DIFFERENCES: Readonly<Record<string, readonly KnownDifference[]>> = {
   node_kill: [
     { what: 'later: healed, status of T answers', why: STARTS },

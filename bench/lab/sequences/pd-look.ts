@@ -1,20 +1,23 @@
 import { type Probed, probe } from './probe.js';
 import { NO_ANSWER, type Row, type StoreCell } from './rows.js';
 
-/** What PD says at one moment, as the parts of a row. */
+/** The row fields that come from one poll of PD. */
 export type PdLook = Pick<Row, 'pd' | 'stores' | 'unhealthy' | 'check' | 'ops'>;
 
 export interface PdLookOptions {
-  /** Client URLs of the members, in the order of their numbers. */
+  /** Client URLs of the members, ordered by member number. */
   readonly members: readonly string[];
   readonly limitMs: number;
-  /** Ages of heartbeats are multiplied by this. */
+  /** Multiplier for heartbeat ages. */
   readonly scale: number;
 }
 
 const CHECKS = ['miss-peer', 'extra-peer', 'down-peer', 'pending-peer', 'offline-peer', 'learner-peer'];
 
-/** Asks every member who leads, and one that knew it for the rest; `/health` is answered without a leader too. */
+/**
+ * Asks every member for the leader, and sends the other queries to a member that knows it. `/health` works even without
+ * a leader.
+ */
 export async function lookAtPd({ members, limitMs, scale }: PdLookOptions): Promise<PdLook> {
   const asked = await Promise.all(members.map((url) => probe(`${url}/pd/api/v1/leader`, limitMs, (text) => text)));
   const alive = members.filter((_, at) => asked[at]?.kind === 'answer');
@@ -52,7 +55,7 @@ interface ListedStores {
   }[];
 }
 
-/** Null unless it is a 200 with JSON. */
+/** Returns the parsed JSON of a 200 response, or `null` for any other result. */
 async function answerOf(url: string | undefined, path: string, limitMs: number): Promise<unknown> {
   if (url === undefined) return null;
   const asked = await probe(`${url}/pd/api/v1/${path}`, limitMs, (text) => text);
@@ -93,7 +96,7 @@ function cellsOf({ stores }: ListedStores, scale: number): Record<string, StoreC
 const countsOf = (answers: readonly { readonly count: number }[]): Record<string, number> =>
   Object.fromEntries(CHECKS.flatMap((name, at) => (answers[at]?.count ? [[name, answers[at].count]] : [])));
 
-/** `balance-leader-scheduler {transfer leader: ...}` */
+/** Counts operators by name, from strings such as `balance-leader-scheduler {transfer leader: ...}`. */
 function namesOf(operators: readonly (string | null)[]): Record<string, number> {
   const counts: Record<string, number> = {};
   for (const operator of operators) {

@@ -14,16 +14,16 @@ import type { FaultScene } from './scenes.js';
 
 const REGIONS = 24;
 const OPS_PER_SECOND = 80;
-/** The lab under the load that was on the real cluster. */
+/** Description of the lab, which runs under the same load as the real cluster did. */
 export const LAB_IN_WORDS = `stand-in, 3 PDs, 4 stores, ${REGIONS} regions, ${OPS_PER_SECOND} ops/s`;
 
 const HEALTHY_MS = 60_000;
-/** Seconds of the profile `real` that are recorded before a fault. */
+/** Time recorded before a fault, in seconds of the `real` profile. */
 const BEFORE_S = 12;
-/** Close enough to the age of a heartbeat that a scene asks for. */
+/** Tolerance for matching the heartbeat age that a scene requires. */
 const AGE_WITHIN_S = 1;
 
-/** Plays a fault on a fresh lab and records it. */
+/** Runs a fault on a fresh lab and records it. */
 export async function recordScene(scene: FaultScene): Promise<Recording> {
   const folder = mkdtempSync(join(tmpdir(), 'medic-sequences-'));
   const launched = launchLab({ dir: join(folder, 'lab'), regions: REGIONS });
@@ -84,7 +84,7 @@ async function play({ lab, load, scene, folder }: Play): Promise<Recording> {
   };
 }
 
-/** The last that any member named before the fault. */
+/** Returns the last PD leader that any member reported before the fault. */
 function leaderBefore(rows: readonly Row[]): string {
   const named = rows.filter(({ s }) => s < 0).flatMap(({ pd }) => [pd].flat().filter((word) => /^pd-\d+$/.test(word)));
   return named.at(-1) ?? '';
@@ -97,7 +97,7 @@ interface AgedOptions {
   readonly ageS: number;
 }
 
-/** Waits for the moment in which the last heartbeat of a store is so old. */
+/** Waits until a store's last heartbeat is `ageS` seconds old. */
 async function heartbeatAged({ lab, recorder, store, ageS }: AgedOptions): Promise<void> {
   const names = await storeNames(lab);
   const deadline = Date.now() + HEALTHY_MS;

@@ -1,10 +1,13 @@
-/** How a request went: an answer of any status, or none. */
+/** Result of a request, which is a response with any status, a refusal or a timeout. */
 export type Probed<T> =
   | { readonly kind: 'answer'; readonly status: number; readonly body: T; readonly ms: number }
   | { readonly kind: 'refused' }
   | { readonly kind: 'timeout' };
 
-/** `GET` with a limit on the whole answer; `read` gets the text. A connection that is cut counts as no answer in time. */
+/**
+ * Sends a GET request with a timeout on the whole response, and passes the body to `read`. A dropped connection counts
+ * as a timeout.
+ */
 export async function probe<T>(url: string, limitMs: number, read: (text: string) => T): Promise<Probed<T>> {
   const began = performance.now();
   try {

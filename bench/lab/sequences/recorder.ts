@@ -7,16 +7,16 @@ import { lookAtPd } from './pd-look.js';
 import type { Row } from './rows.js';
 import { lookAtStores } from './store-look.js';
 
-/** One second of the profile `real`. */
+/** One second in the `real` profile. */
 const ROW_MS = 1_000;
-/** The recorder of the real cluster waited so long for `/status`. */
+/** The `/status` timeout that the real cluster's recorder used. */
 const STATUS_LIMIT_MS = 900;
-/** PD is given more time, as its silence is no event: a busy machine must not look like one. */
+/** PD gets a longer timeout, so that a busy machine is not recorded as an unresponsive PD. */
 const PD_LIMIT_MS = 2_500;
 
-/** Looks at a lab once per second of the profile `real`, from outside, until it is told to stop. */
+/** Polls a lab from the outside once per second of the `real` profile until stopped. */
 export interface Recorder {
-  /** The rows so far; `s` counts from `zero`, in epoch ms. */
+  /** Returns the rows so far, with `s` measured from `zero` (epoch milliseconds). */
   rows(zero: number): Row[];
   stop(): Promise<void>;
 }
@@ -26,13 +26,13 @@ interface TimedLook {
   readonly parts: Omit<Row, 's'>;
 }
 
-/** How many times faster than `real` the cluster of this lab is. */
+/** Returns the lab's speed-up factor relative to the `real` profile. */
 export function scaleOf(lab: Lab): number {
   const { profile } = lab.topology();
   return PROFILES.real.cluster.storeHeartbeatMs / PROFILES[profile].cluster.storeHeartbeatMs;
 }
 
-/** Starts at once. */
+/** Starts recording immediately. */
 export function startRecorder({ lab, load }: { readonly lab: Lab; readonly load: Load }): Recorder {
   const scale = scaleOf(lab);
   const members = lab.topology().pd.map(({ clientUrl }) => clientUrl);
@@ -45,7 +45,7 @@ export function startRecorder({ lab, load }: { readonly lab: Lab; readonly load:
       lookAtPd({ members, limitMs: PD_LIMIT_MS / scale, scale }),
       lookAtStores(lab, STATUS_LIMIT_MS / scale),
     ]);
-    // What came in last was true until now, so no row shows a fault before its time.
+    // Timestamp the row at the end of the poll, so that no row shows a fault before it happened.
     looks.push({ at: Date.now(), parts: { ...pd, ...stores, ...askClients() } });
   }
 

@@ -1,6 +1,6 @@
 /**
- * A store in PD's list: state, leaders, regions, pending peers, slow_score (0: absent), seconds since the last heartbeat,
- * and what is only shown when it is not as usual.
+ * A store in PD's list: state, leaders, regions, pending peers, slow_score (0 if absent), seconds since the last
+ * heartbeat, and extra fields that appear only when abnormal.
  */
 export type StoreCell = readonly [
   state: string,
@@ -12,46 +12,49 @@ export type StoreCell = readonly [
   others?: { readonly network_slow_score?: Readonly<Record<string, number>>; readonly is_busy?: boolean },
 ];
 
-/** PD could not be asked. */
+/** Placeholder for data that PD did not return. */
 export const NO_ANSWER = 'no answer';
 
-/** One look at a cluster from outside. */
+/** One external observation of a cluster. */
 export interface Row {
-  /** Seconds after the fault, in the times of the profile `real`. */
+  /** Seconds after the fault, scaled to the `real` profile. */
   readonly s: number;
-  /** By store id. */
+  /** Stores keyed by ID. */
   readonly stores: Readonly<Record<string, StoreCell>> | typeof NO_ANSWER;
-  /** Whom PD names as leader; one answer per member where they differ. */
+  /** The leader that PD reports, or one response per member if they disagree. */
   readonly pd: string | readonly string[];
-  /** Members that PD's `/health` calls unhealthy. */
+  /** Members that PD's `/health` reports as unhealthy. */
   readonly unhealthy: readonly string[];
-  /** Process states of the stores by their number: `-` gone, `T` stopped, `Z` just killed. */
+  /** One process state letter per store, in store order. `-` is gone, `T` is stopped and `Z` is just killed. */
   readonly proc: string;
-  /** Counts of `/regions/check/...`; a count of 0 is left out. */
+  /** Counts from `/regions/check/...`. Zero counts are omitted. */
   readonly check: Readonly<Record<string, number>> | typeof NO_ANSWER;
-  /** Running operators by name. */
+  /** Counts of running PD operators by name. */
   readonly ops: Readonly<Record<string, number>> | typeof NO_ANSWER;
-  /** `GET /status` of the stores by their number: ms, `refused` or `timeout`. */
+  /** Result of `GET /status` per store, in store order. Each is a latency in milliseconds, `refused` or `timeout`. */
   readonly status_ms: readonly (number | string)[];
-  /** Load client: operations done since the row before, p50 ms, p99 ms, in flight. */
+  /** Load client statistics: operations completed since the previous row, p50 ms, p99 ms and operations in flight. */
   readonly c: readonly (number | null)[];
-  /** Failed attempts since the row before, by kind; where the recorder knows, `sN ` with the store's id stands before it. */
+  /**
+   * Failed attempts since the previous row, by kind. If the store is known, the kind is prefixed with `sN `, where N is
+   * its ID.
+   */
   readonly err: Readonly<Record<string, number>>;
 }
 
-/** A row as it is written down: a part is left out while it is as in the row before, `err` while it is empty. */
+/** A row as stored. Fields unchanged since the previous row are omitted, and so is an empty `err`. */
 export type LeanRow = Partial<Row> & { readonly s: number };
 
-/** What was seen around one fault. */
+/** The observations around one fault. */
 export interface Recording {
   readonly scenario: string;
   readonly what: string;
-  /** Absent where nothing was broken. */
+  /** Omitted if there was no fault. */
   readonly healed_at_s?: number;
   /** Store names by id. */
   readonly stores_by_id: Readonly<Record<string, string>>;
   readonly pd_leader_before: string;
-  /** Second from which PD does not list a store any more. */
+  /** Second at which PD stopped listing each store, keyed by store ID. */
   readonly unlisted_from_s?: Readonly<Record<string, number>>;
   readonly rows: readonly LeanRow[];
 }
@@ -68,7 +71,7 @@ const NOTHING: Omit<Row, 's'> = {
   err: {},
 };
 
-/** Rows of which each says everything. */
+/** Expands a recording's stored rows to complete rows. */
 export function wholeRows({ rows, unlisted_from_s = {} }: Recording): Row[] {
   let row: Omit<Row, 's'> = NOTHING;
   return rows.map((lean): Row => {
@@ -83,7 +86,7 @@ function mergeStores(before: Row['stores'], now: LeanRow['stores']): Row['stores
   return { ...before, ...now };
 }
 
-/** A tombstone leaves the list without a word in the rows. */
+/** Drops tombstoned stores, whose removal the rows do not record. */
 function listed(stores: Row['stores'], s: number, unlistedFromS: Readonly<Record<string, number>>): Row['stores'] {
   if (stores === NO_ANSWER) return stores;
   return Object.fromEntries(
@@ -91,7 +94,7 @@ function listed(stores: Row['stores'], s: number, unlistedFromS: Readonly<Record
   );
 }
 
-/** Since when stores that PD had listed are not listed any more, by id; a PD that does not answer says nothing of it. */
+/** Returns the second at which PD stopped listing each store, keyed by ID. Ignores rows in which PD did not respond. */
 export function unlistedFrom(rows: readonly Row[]): Record<string, number> {
   const answered = rows.filter(({ stores }) => stores !== NO_ANSWER);
   const listedIn = (row: Row) => Object.keys(row.stores);
@@ -105,10 +108,13 @@ export function unlistedFrom(rows: readonly Row[]): Record<string, number> {
   );
 }
 
-/** Beyond this age a store is written down in every row. */
+/** From this heartbeat age on, a store is recorded in every row. */
 const QUIET_AGE_S = 12;
 
-/** The same rows with what did not change left out; of a store the age alone is no change while it is below 12 s. */
+/**
+ * Compresses rows by omitting unchanged fields. A store's heartbeat age does not count as a change while it is below 12
+ * s.
+ */
 export function leanRows(rows: readonly Row[]): LeanRow[] {
   return rows.map((row, index): LeanRow => {
     const before = rows[index - 1];

@@ -1,27 +1,30 @@
-/** What is done to the lab. */
+/** The fault to apply to the lab. */
 export type Harm =
-  /** As chaos knows it. */
+  /** A chaos fault, by name. */
   | { readonly kind: 'fault'; readonly name: string }
-  /** SIGTERM to the store that leads most, which is started again when it has ended. */
+  /** Sends SIGTERM to the store with the most leaders and restarts it after it exits. */
   | { readonly kind: 'restart' }
   | { readonly kind: 'nothing' };
 
-/** How a recording of a real cluster is played again on a lab. */
+/** Instructions for reproducing a real cluster recording on a lab. */
 export interface FaultScene {
-  /** Name of the recording of the real cluster. */
+  /** Name of the real cluster recording. */
   readonly scene: string;
   readonly harm: Harm;
-  /** Seconds from the fault to its healing, in times of the profile `real`. */
+  /** Seconds from the fault to its healing, scaled to the `real` profile. */
   readonly heldS: number;
-  /** Seconds that are watched after the healing. */
+  /** Seconds to keep recording after healing. */
   readonly watchedS: number;
-  /** Age of the target's last heartbeat when it is hit, where that decides when PD misses it. */
+  /** Required age of the target's last heartbeat at injection. Set if it determines when PD notices the failure. */
   readonly heartbeatAgeS?: number;
 }
 
 const fault = (name: string): Harm => ({ kind: 'fault', name });
 
-/** Hit as the real ones were; a scene holds and watches until the last event that the real cluster showed had its time. */
+/**
+ * Scenes that repeat the faults of the real recordings. Each lasts long enough to cover the last event seen on the real
+ * cluster.
+ */
 export const SCENES: readonly FaultScene[] = [
   { scene: 'baseline', harm: { kind: 'nothing' }, heldS: 60, watchedS: 0 },
   { scene: 'node_kill', harm: fault('node_kill'), heldS: 40, watchedS: 45, heartbeatAgeS: 5 },

@@ -1,20 +1,23 @@
 import { AFTER, DURING, type Scene, type SequenceEvent, type Target } from './events.js';
 import { type Recording, type Row, wholeRows } from './rows.js';
 
-/** `during`: seconds after the fault. `after`: seconds after its healing. */
+/** Reference point for event times. `during` counts from the fault, and `after` counts from its healing. */
 export type Phase = 'during' | 'after';
 
-/** When something was seen first. */
+/** The first occurrence of an event. */
 export interface Seen {
   readonly phase: Phase;
   readonly event: SequenceEvent;
   readonly s: number;
 }
 
-/** The recorder of the real cluster wrote down when a healing was done, not when it began; its first effects came before. */
+/**
+ * Allowance for healing time. The real cluster's recorder logged the end of healing, so its first effects appear
+ * earlier.
+ */
 const HEALING_S = 1;
 
-/** What a recording shows, in the order in which it shows it; what never came is absent. */
+/** Returns the events that occurred in a recording, in order. */
 export function sequenceOf(recording: Recording): Seen[] {
   const rows = wholeRows(recording);
   const healedAtS = recording.healed_at_s ?? Number.POSITIVE_INFINITY;
@@ -40,7 +43,7 @@ export function sequenceOf(recording: Recording): Seen[] {
 interface PhaseLook {
   readonly phase: Phase;
   readonly events: readonly SequenceEvent[];
-  /** The last row before; what holds there already is nothing new. */
+  /** The last row before the phase. Events that are already true in it are ignored. */
   readonly start: Row;
   readonly rows: readonly Row[];
   readonly look: Omit<Scene, 'row' | 'last'>;
@@ -56,7 +59,7 @@ function firstSeen({ phase, events, start, rows, look, zeroS }: PhaseLook): Seen
   return seen.sort((a, b) => a.s - b.s);
 }
 
-/** The store that the words about a fault name; none for faults of PD. */
+/** Returns the store named in a fault's description, or `null` for PD faults. */
 function targetOf({ what, stores_by_id }: Recording): Target | null {
   const name = /tikv-?(\d+)/.exec(what);
   const found = Object.entries(stores_by_id).find(([, store]) => store === name?.[0]);

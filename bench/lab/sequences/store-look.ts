@@ -3,7 +3,7 @@ import type { NodeReport } from '../../../lab/labd/report.js';
 import { probe } from './probe.js';
 import type { Row } from './rows.js';
 
-/** Processes and status ports of all stores at one moment, as the parts of a row. */
+/** Returns the row fields for all stores' process states and status ports. */
 export async function lookAtStores(lab: Lab, limitMs: number): Promise<Pick<Row, 'proc' | 'status_ms'>> {
   const { stores } = lab.topology();
   const [nodes, ...statuses] = await Promise.all([
@@ -17,5 +17,5 @@ export async function lookAtStores(lab: Lab, limitMs: number): Promise<Pick<Row,
   };
 }
 
-/** As Linux shows them. */
+/** Linux process state letters. */
 const LETTERS: Readonly<Record<NodeReport['state'], string>> = { running: 'S', paused: 'T', exited: '-' };

@@ -7,7 +7,7 @@ export interface FaultComparison {
   readonly known: readonly KnownDifference[];
 }
 
-/** The part of lab/docs/sequences.md that is made from the recordings. */
+/** Renders the section of lab/docs/sequences.md that is generated from the recordings. */
 export function sequencePage(faults: readonly FaultComparison[]): string {
   return faults.map(section).join('\n');
 }

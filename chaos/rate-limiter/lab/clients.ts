@@ -6,7 +6,7 @@ import type { Demand, LabClients, Served } from '../../lab.js';
 
 const WRONG = { over: 'let through above its limit', wronglyRefused: 'refused below its limit' } as const;
 
-/** The lab has its own clients, which know what was agreed and call all the time. */
+/** Reads statistics from the lab's built-in clients, which know the agreed limits and send requests continuously. */
 export async function listenToClients(lab: LimiterLab, demand: Demand): Promise<LabClients> {
   const [clients] = ofRole(lab.topology().nodes, 'clients');
   const take = async (next?: Demand): Promise<Served> => {

@@ -10,7 +10,7 @@ import { RATE_LIMITER } from '../../../subjects/rate-limiter/subject.js';
 import { createRedisEyes } from '../../../subjects/redis/observe/eyes.js';
 import { lookAtHost } from '../../../subjects/shared/processes/look-at-lab.js';
 
-/** The lab of a folder as a subject. Its clients are the probe: they know what was agreed. */
+/** Opens the lab in a folder as a subject. Its clients act as the probe, because they know the agreed limits. */
 export function openLab(dir: string, { profile, now }: Pick<OpenDeps, 'profile' | 'now'>): OpenSubject<LimiterPicture> {
   const lab = connectLimiter(dir);
   const { nodes, host } = lab.topology();

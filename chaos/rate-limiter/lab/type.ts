@@ -10,7 +10,7 @@ import { snapshotOf } from '../snapshot.js';
 import { SYMPTOMS } from '../symptoms.js';
 import { listenToClients } from './clients.js';
 
-/** The limiter of `lab/limiter`, which has one size. */
+/** The rate limiter lab in `lab/limiter`, which has a fixed size. */
 export const LIMITER_LAB: LabType = {
   program: ({ dir, profile }) => ({
     script: 'lab/limiter/main.ts',

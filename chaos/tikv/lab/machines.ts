@@ -6,10 +6,13 @@ import { MedicError } from '../../../src/domain/errors.js';
 import { fleetTikv } from '../../../subjects/tikv/fleet.js';
 import type { MachinesType } from '../../lab-type.js';
 
-/** Told by every sample. Regions and orders are asked for seldom in a cluster that others may live from. */
+/**
+ * Health checks that every sample updates. Regions and scheduler configuration are polled rarely in a cluster that may
+ * be in production.
+ */
 const IN_EACH_SAMPLE = /^(store|pd|probe|clients)-/;
 
-/** The cluster of `lab/` in TiUP's layout, each node on a machine of its own. */
+/** The `lab/` cluster in TiUP's layout, with each node on its own machine. */
 export const TIKV_MACHINES: MachinesType = {
   async launch({ dir, stores, shape, profile, programs, versions, requestsPerSecond, leash, tell }) {
     const wish = wishFor({

@@ -12,11 +12,11 @@ import type { TikvPicture } from '../../../subjects/tikv/picture.js';
 import { PROFILES } from '../../../subjects/tikv/profiles.js';
 import { TIKV } from '../../../subjects/tikv/subject.js';
 
-/** Regions of the lab's seed layout: the probe has one key in each. */
+/** Number of regions in the lab's initial layout. The probe has one key in each. */
 const REGIONS = 24;
 const PROBE_ATTEMPT_MS = 500;
 
-/** A stand-in as a subject, with its probe running. */
+/** Opens a simulated cluster as a subject and starts its probe. */
 export function openLab(
   dir: string,
   { profile: name, now, isAsked }: Pick<OpenDeps, 'profile' | 'now' | 'isAsked'>,

@@ -13,7 +13,7 @@ import { snapshotOf } from '../snapshot.js';
 import { SYMPTOMS } from '../symptoms.js';
 import { type Registers, useRegisters } from './registers.js';
 
-/** The stand-in cluster of `lab/`. */
+/** The simulated cluster in `lab/`. */
 export const TIKV_LAB: LabType = {
   program: ({ dir, profile, shape = {} }) => ({
     script: 'lab/labd/main.ts',
@@ -47,7 +47,7 @@ export const TIKV_LAB: LabType = {
   machines: async () => (await import('./machines.js')).TIKV_MACHINES,
 };
 
-/** Those that this PD knows, too, and has other values for. */
+/** Applies the settings that this PD also supports and currently has different values for. */
 async function adoptSettings(topology: LabTopology, settings: Likeness['settings']): Promise<void> {
   const config = await readPd<Record<'schedule' | 'replication', Readonly<Record<string, unknown>>>>(
     topology,
@@ -59,14 +59,14 @@ async function adoptSettings(topology: LabTopology, settings: Likeness['settings
       await orderPd(topology, { method: 'POST', path: '/config', body: { [name]: value } });
 }
 
-/** `regionMib` is `--region-mib` to labd. */
+/** Converts a shape to labd options. For example, `regionMib` becomes `--region-mib`. */
 const shapeOptions = (shape: LabShape): string[] =>
   Object.entries(shape).flatMap(([name, size]) => [
     `--${name.replaceAll(/[A-Z]/g, (big) => `-${big.toLowerCase()}`)}`,
     String(size),
   ]);
 
-/** Of the stand-in's stores; real ones do not answer it. */
+/** Creates registers on the simulator's stores. Real stores do not support this client. */
 function registersOf({ pd }: LabTopology): Registers {
   const client = createStoreClient({ pd: pd.map(({ clientUrl }) => clientUrl), attemptMs: 500, giveUpMs: 3_000 });
   return {

@@ -1,7 +1,7 @@
-/** How long calls took in the last seconds. */
+/** Tracks call latencies over the last two seconds. */
 export interface Times {
   add(ms: number): void;
-  /** `null`: nothing was answered. */
+  /** Returns the p95 latency, or `null` if no call completed. */
   p95(): number | null;
 }
 

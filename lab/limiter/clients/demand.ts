@@ -1,15 +1,21 @@
 import { keepsToIt, type Tenant } from '../tenants.js';
 
-/** How often the clients call. `growing`: from a tenth on, within a minute. `hot-key`: a third of all calls is one client's. */
+/**
+ * Client traffic patterns. `growing` ramps up from 10% within a minute. In `hot-key`, one client makes a third of all
+ * calls.
+ */
 export const DEMANDS = ['steady', 'growing', 'hot-key'] as const;
 export type Demand = (typeof DEMANDS)[number];
 
 const GROWN_AFTER_S = 60;
-/** Two less than it may, as a busy machine calls late, and then twice at once. */
+/** Two below the limit, because a busy machine delays calls and then sends two at once. */
 const HOT_PER_SECOND = 8;
 const COLD_PER_SECOND = 3;
 
-/** Calls a second, so long after this demand began. Who does not keep to what was agreed calls as ever. */
+/**
+ * Returns a tenant's calls per second, `forS` seconds after the pattern began. Tenants that exceed their limit keep
+ * their usual rate.
+ */
 export function rateOf(tenant: Tenant, { is, forS }: { readonly is: Demand; readonly forS: number }): number {
   const { perSecond, key } = tenant;
   if (is === 'steady' || !keepsToIt(tenant)) return perSecond;

@@ -2,14 +2,17 @@ import { Agent, request } from 'node:http';
 import { LOOPBACK } from '../../labd/topology.js';
 import type { Call } from './tally.js';
 
-/** Calls the nodes in turn. One that does not answer is left out for a while, and the call goes to the next one. */
+/**
+ * Sends calls to the nodes round-robin. An unresponsive node is skipped for a while, and the call is retried on the
+ * next node.
+ */
 export interface Gateway {
   ask(key: string): Promise<Call['end']>;
 }
 
 const PATIENCE_MS = 700;
 const LEFT_OUT_MS = 2_000;
-/** So many nodes are tried for one call. */
+/** Maximum number of nodes tried per call. */
 const TRIES = 2;
 const ENDS: Readonly<Record<number, Call['end']>> = { 200: 'allowed', 429: 'refused' };
 
@@ -38,7 +41,7 @@ export function createGateway(ports: readonly number[]): Gateway {
   };
 }
 
-/** The status of the answer; `null`: there was none. */
+/** Returns the response status, or `null` if there was no response. */
 function post({ agent, port, path }: { readonly agent: Agent; readonly port: number; readonly path: string }) {
   return new Promise<number | null>((resolve) => {
     const call = request({ host: LOOPBACK, port, path, method: 'POST', agent, timeout: PATIENCE_MS }, (answer) => {

@@ -12,9 +12,12 @@ import { countServed } from './served.js';
 import { createTenantTally, TROUBLES, type Trouble } from './tally.js';
 
 /**
- * The customers of the limiter, each with its own key. They hold every answer against what was agreed, and tell at `GET /` how it is
- * now, at `POST /served` how it was since that was last asked. `POST /demand?is=growing` changes how often they call.
- * `main.js --listen PORT --nodes PORT,PORT [--flood]`
+ * Simulates the limiter's customers, each with its own key, and checks every response against the agreed limits.
+ *
+ *     main.js --listen PORT --nodes PORT,PORT [--flood]
+ *
+ * `GET /` reports current results. `POST /served` reports results since the previous such request. `POST
+ * /demand?is=growing` changes the traffic pattern.
  */
 const { values } = parseArgs({
   options: {
@@ -52,16 +55,16 @@ function startTenant(tenant: Tenant) {
   return () => ({ key, ...lately.sums() });
 }
 
-/** Calls go out in bunches: to wake a process for each takes twice the processor time. */
+/** Calls are sent in batches, because waking a process for each call doubles the CPU usage. */
 const TICK_MS = 100;
 const MOST_OVERDUE_MS = 2 * TICK_MS;
 
-/** A flood is over by itself. */
+/** Time after which a flood stops by itself. */
 const FLOOD_MS = 10_000;
 
 /**
- * So many times a second, whatever becomes of the earlier ones. A timer alone falls behind on a busy machine; what is long overdue is
- * left out, as a client that catches up would be above its limit.
+ * Starts calls at the given rate, whether or not earlier ones have finished. It makes up for timer lag on a busy
+ * machine, but drops long-overdue calls, which would push the client over its limit.
  */
 function callOften(perSecond: () => number, call: () => Promise<void>): void {
   let dueAt = now();

@@ -1,9 +1,9 @@
 import type { Trouble } from './tally.js';
 
-/** `GET /` of the clients: how they were served in the last two seconds. */
+/** The clients' response to `GET /`, covering the last two seconds. */
 export interface ClientsReport {
   readonly tenants: readonly TenantReport[];
-  /** Of 100 calls of those that keep to what was agreed, 95 were answered within this time; `null`: there were none. */
+  /** p95 latency for tenants that stay within their limits, or `null` if they made no calls. */
   readonly p95Ms: number | null;
 }
 

@@ -1,25 +1,28 @@
 import type { Call, Trouble } from './tally.js';
 
-/** `POST /served` of the clients: how those that keep to what was agreed fared since it was last asked, and wrong answers to any. */
+/**
+ * The clients' response to `POST /served`, covering the time since the previous such request. It has results for
+ * tenants within their limits, and wrong decisions for all tenants.
+ */
 export interface ServedReport {
   readonly asked: number;
-  /** There was no decision. */
+  /** Number of calls that got no decision. */
   readonly failed: number;
-  /** Of 100 decisions 99 took no longer; `null`: there was none. */
+  /** p99 decision latency, or `null` if there were no decisions. */
   readonly p99Ms: number | null;
   readonly wrong: readonly { readonly key: string; readonly trouble: Wrong; readonly times: number }[];
 }
 
-/** What no client may ever get. */
+/** Decisions that no client should ever receive. */
 export type Wrong = Extract<Trouble, 'over' | 'wronglyRefused'>;
 
-/** Of a long while the last ones tell how long calls took. */
+/** Maximum number of latency samples retained. The newest are kept. */
 const MOST_TIMES = 10_000;
 
 export interface ServedCount {
   answered(call: Call): void;
   wrong(key: string, trouble: Wrong): void;
-  /** Begins anew. */
+  /** Returns the report and resets the counters. */
   take(): ServedReport;
 }
 

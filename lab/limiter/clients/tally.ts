@@ -1,21 +1,24 @@
 import type { Lately } from '../lately.js';
 import type { Tenant } from '../tenants.js';
 
-/** How one call ended, in ms of the client's own clock. */
+/** Outcome of one call. Times are in milliseconds on the client's clock. */
 export interface Call {
   readonly sentAt: number;
   readonly answeredAt: number;
   readonly end: 'allowed' | 'refused' | 'failed';
 }
 
-/** `over`: let through although the limit was reached. `wronglyRefused`: although it was not. */
+/** `over` counts calls allowed beyond the limit. `wronglyRefused` counts calls refused below it. */
 export const TROUBLES = ['calls', 'failed', 'over', 'wronglyRefused'] as const;
 export type Trouble = (typeof TROUBLES)[number];
 
-/** Clocks are read in whole ms, on both sides. */
+/** Tolerance for clocks that both sides read in whole milliseconds. */
 const SLACK_MS = 5;
 
-/** Holds the answers to one tenant against what was agreed. Both verdicts are certain: whatever a clock or a delay could explain passes. */
+/**
+ * Checks one tenant's responses against its agreed limit. It reports only definite errors, and accepts anything that
+ * clock error or delay could explain.
+ */
 export interface TenantTally {
   sent(): void;
   answered(call: Call): void;
@@ -25,18 +28,21 @@ export function createTenantTally(
   { limit, windowMs }: Tenant,
   { counts, startedAt }: { readonly counts: Lately<Trouble>; readonly startedAt: number },
 ): TenantTally {
-  /** Calls that Redis may have counted, by the time of their answer. */
+  /** Calls that Redis may have counted, ordered by response time. */
   let counted: readonly Call[] = [];
   let waiting = 0;
 
-  /** One more than the limit, all sent and answered within one window: whenever Redis decided, it was within it. */
+  /**
+   * Checks whether `limit + 1` allowed calls were all sent and answered within one window. Redis must then have decided
+   * all of them in that window.
+   */
   function isOver(): boolean {
     const last = counted.filter(({ end }) => end === 'allowed').slice(-limit - 1);
     const first = Math.min(...last.map(({ sentAt }) => sentAt));
     return last.length > limit && (last.at(-1)?.answeredAt ?? 0) - first < windowMs - SLACK_MS;
   }
 
-  /** Even if all that may have been counted was, there was room. */
+  /** Checks whether the tenant was below its limit even if every uncertain call was counted. */
   function hadRoom({ sentAt }: Call): boolean {
     const isKnown = sentAt - startedAt > windowMs;
     const inWindow = counted.filter(({ answeredAt }) => answeredAt > sentAt - windowMs - SLACK_MS);

@@ -4,7 +4,12 @@ import { LOOPBACK } from '../../labd/topology.js';
 import { endWithLabd } from '../end-with-labd.js';
 import { PRIMARY } from '../topology.js';
 
-/** Somebody's report on the Redis of the limiter: a script that counts, and keeps all others waiting meanwhile. `main.js --sentinels PORT,PORT` */
+/**
+ * Simulates an unrelated reporting job on the limiter's Redis. Its counting script blocks all other clients while it
+ * runs.
+ *
+ *     main.js --sentinels PORT,PORT
+ */
 const { values } = parseArgs({ options: { sentinels: { type: 'string', default: '' } } });
 
 const REPORT = `local sum = 0
@@ -13,7 +18,7 @@ return sum`;
 
 const REPORT_MS = 400;
 const PAUSE_MS = 30;
-/** So many times longer than the last one may the next report be. */
+/** Maximum factor by which a report can grow over the previous one. */
 const MOST_GROWTH = 4;
 
 endWithLabd();
@@ -24,7 +29,8 @@ const redis = createSentinel({
 });
 redis.on('error', () => undefined);
 await redis.connect();
-// The clock of Redis stands still while a script runs, so the next one is made as long as the last one was too short.
+// Redis freezes its clock during a script, so the script cannot time itself. Scale the row count from the previous
+// run's duration instead.
 for (let rows = 1_000_000; ; ) {
   const began = performance.now();
   const isDone = await redis.eval(REPORT, { keys: [], arguments: [String(Math.round(rows))] }).then(

@@ -4,14 +4,18 @@ import { LOOPBACK } from '../../labd/topology.js';
 import { endWithLabd } from '../end-with-labd.js';
 
 /**
- * The line between the nodes and Redis. What nodes send goes over it in turn, so many bytes a second; answers are not slowed.
- * `main.js --links PORT=PORT,PORT=PORT [--bytes-per-second N]`: what comes in at the second port of a pair goes to the first one.
+ * Simulates the bandwidth-limited link between the nodes and Redis. Requests queue for a shared number of bytes per
+ * second. Responses are not throttled.
+ *
+ *     main.js --links PORT=PORT,PORT=PORT [--bytes-per-second N]
+ *
+ * Traffic to the second port of each pair is forwarded to the first.
  */
 const { values } = parseArgs({
   options: { links: { type: 'string', default: '' }, 'bytes-per-second': { type: 'string', default: '20000' } },
 });
 const bytesPerMs = Number(values['bytes-per-second']) / 1_000;
-/** When all that was sent so far has left. */
+/** Time at which all data queued so far will have been sent. */
 let freeAt = 0;
 
 function carry(from: Socket, to: Socket): void {

@@ -1,8 +1,8 @@
-/** Refusals that hold for a while, so that Redis need not be asked again. */
+/** Caches refusals until they expire, to avoid querying Redis again. */
 export interface RefusalCache {
-  /** How long this key is still refused; 0: nobody knows, ask. */
+  /** Returns the time left on a key's refusal. Returns 0 if there is none, in which case Redis must be queried. */
   refusedForMs(key: string): number;
-  /** It has a refusal of this key, be it one that is over. */
+  /** Checks whether a key has a cached refusal, even an expired one. */
   has(key: string): boolean;
   keep(key: string, forMs: number): void;
   clear(): void;
@@ -10,10 +10,12 @@ export interface RefusalCache {
 }
 
 /**
- * When it is full, the refusal that is over first has to go: the long ones save most calls. So once it is full of refusals for a day, it
- * keeps none for a second, and those are the many. That is the flaw of this service which a repair has to find.
+ * Creates a cache that evicts the earliest-expiring refusal when full, since long refusals save the most calls.
  *
- * @param now - ms, of a clock that never jumps
+ * Once it is full of day-long refusals, it cannot keep the far more common one-second refusals. This is the service's
+ * deliberate flaw, which a repair has to find.
+ *
+ * @param now - A monotonic clock in milliseconds.
  */
 export function createRefusalCache({
   capacity,

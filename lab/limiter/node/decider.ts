@@ -6,11 +6,11 @@ import type { RefusalCache } from './cache.js';
 import type { LimitStore } from './redis.js';
 import type { Count } from './status.js';
 
-/** What becomes of one call. */
+/** The result of one call. */
 export type Decision =
   | { readonly kind: 'allowed' }
   | { readonly kind: 'refused'; readonly retryMs: number }
-  /** Nobody could decide. */
+  /** No decision could be made. */
   | { readonly kind: 'failed'; readonly why: string };
 
 export interface DeciderDeps {
@@ -18,13 +18,15 @@ export interface DeciderDeps {
   readonly store: LimitStore;
   readonly cache: RefusalCache;
   readonly counts: Lately<Count>;
-  /** Epoch ms; the calls of a window are told apart by it. */
+  /** Returns epoch milliseconds, which determine the window that a call falls in. */
   readonly clock: () => number;
 }
 
 /**
- * Decides from the cache where it can, else by the window in Redis. When a refusal is over, one call asks and the others of its key wait
- * for that: all at once would make Redis late, and a late refusal is over before it is kept.
+ * Creates a function that decides from the cache if possible, and otherwise from the window in Redis.
+ *
+ * When a refusal expires, one call queries Redis while the others for that key wait. Querying all at once would slow
+ * Redis down, so refusals would expire before they were cached.
  */
 export function createDecider({ live, store, cache, counts, clock }: DeciderDeps) {
   const renewals = new Map<string, Promise<Decision>>();

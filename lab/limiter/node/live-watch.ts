@@ -3,7 +3,7 @@ import { type Live, liveFile, readLive } from '../live.js';
 
 const LOOK_EVERY_MS = 250;
 
-/** What the nodes work by, read again whenever it changed. */
+/** Returns a getter for the live configuration, which is reloaded whenever the file changes. */
 export function watchLive(dir: string, { onChange }: { readonly onChange: () => void }): () => Live {
   const stamp = () => statSync(liveFile(dir)).mtimeMs;
   let live = readLive(dir);

@@ -11,8 +11,11 @@ import { createApi } from './server.js';
 import { COUNTS } from './status.js';
 
 /**
- * A node of the limiter: `main.js --name limiter-0 --listen PORT --lab DIR --sentinels PORT,PORT --links PORT=PORT,PORT=PORT`.
- * `--clock-offset-ms N`: its clock is off by so much.
+ * Runs a rate limiter node.
+ *
+ *     main.js --name limiter-0 --listen PORT --lab DIR --sentinels PORT,PORT --links PORT=PORT,PORT=PORT
+ *
+ * `--clock-offset-ms N` skews the node's clock by N milliseconds.
  */
 const { values } = parseArgs({
   options: {

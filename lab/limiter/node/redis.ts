@@ -3,32 +3,32 @@ import { createSentinel } from '@redis/client';
 import { LOOPBACK } from '../../labd/topology.js';
 import { PRIMARY } from '../topology.js';
 
-/** The Redis behind Sentinel, as a node talks to it. */
+/** A node's client for the Sentinel-managed Redis. */
 export interface LimitStore {
-  /** Runs a script on one key. Rejects with the words of Redis, or why there were none in time. */
+  /** Runs a script on one key. Rejects with the Redis error, or with the reason why no reply arrived in time. */
   run(script: string, key: string, args: readonly string[]): Promise<readonly number[]>;
 }
 
 export interface LimitStoreOptions {
   readonly sentinels: readonly number[];
-  /** By the port of a Redis: that of the link to it. */
+  /** Maps each Redis port to the port of its link. */
   readonly links: ReadonlyMap<number, number>;
 }
 
-/** Of each node. More calls than these wait for nothing but an answer that comes too late: the line carries about 90 a second. */
+/** Maximum pending calls per node. The link carries about 90 calls a second, so further calls would only time out. */
 const MOST_WAITING = 8;
 const PATIENCE_MS = 400;
 
 const portIn = (address: string): number => Number(address.split(':').at(-1));
 
-/** Connects in the background, and goes on trying. */
+/** Connects in the background, retrying until it succeeds. */
 export function connectStore({ sentinels, links }: LimitStoreOptions): LimitStore {
   const at = (port: number) => ({ host: LOOPBACK, port });
   const redis = createSentinel({
     name: PRIMARY,
     RESP: 2,
     sentinelRootNodes: sentinels.map(at),
-    // Asked for Sentinels, too, which are reached directly.
+    // Also called for Sentinels, which are reached directly.
     nodeAddressMap: (address) => at(links.get(portIn(address)) ?? portIn(address)),
     nodeClientOptions: { disableOfflineQueue: true, socket: { connectTimeout: 1_000 } },
     scanInterval: 1_000,

@@ -9,9 +9,12 @@ export interface ApiDeps {
 }
 
 /**
- *     POST /decide?key=K   200 let it through, 429 refuse it (`{"retryMs": N}`), 503 nobody can tell (`{"why": "..."}`)
- *     GET  /status         LimiterStatus
- *     POST /cache/clear    204; Redis is asked anew about each key
+ * Creates a node's HTTP API.
+ *
+ * - `POST /decide?key=K` returns 200 to allow, 429 to refuse (`{"retryMs": N}`), or 503 if no decision is possible
+ *   (`{"why": "..."}`).
+ * - `GET /status` returns `LimiterStatus`.
+ * - `POST /cache/clear` returns 204. Redis is then queried again for each key.
  */
 export function createApi(deps: ApiDeps): RequestListener {
   return (request, response) => {

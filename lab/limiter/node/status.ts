@@ -1,18 +1,18 @@
 import type { LimitChange } from '../limits.js';
 
-/** `GET /status` of a node. */
+/** A node's response to `GET /status`. */
 export interface LimiterStatus {
   readonly name: string;
   readonly revision: string;
-  /** What it takes for the time, epoch ms. */
+  /** The node's current time in epoch milliseconds. */
   readonly clock: number;
-  /** In the last two seconds. */
+  /** Counts for the last two seconds. */
   readonly lately: Readonly<Record<Count, number>>;
-  /** Since the deploy, by somebody. */
+  /** Limits that have been changed since the deploy. */
   readonly changedLimits: readonly LimitChange[];
   readonly cache: { readonly entries: number; readonly capacity: number };
 }
 
-/** `redisCalls`: decisions for which Redis was asked; the others came from the cache. */
+/** `redisCalls` counts decisions that queried Redis. The others came from the cache. */
 export const COUNTS = ['allowed', 'refused', 'failed', 'redisCalls'] as const;
 export type Count = (typeof COUNTS)[number];

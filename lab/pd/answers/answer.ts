@@ -1,73 +1,76 @@
 import { stringify } from 'lossless-json';
 
-/** A finished HTTP answer. */
+/** A complete HTTP response. */
 export interface Answer {
   readonly status: number;
-  /** Absent with an empty body. */
+  /** Omitted if the body is empty. */
   readonly contentType?: string;
-  /** Go's `http.Error` and its 404 forbid the browser to guess. */
+  /** Disables content sniffing, as Go's `http.Error` and its 404 handler do. */
   readonly noSniff?: true;
   readonly body: string;
 }
 
-/** Most of v1. Note the capitals, which v2 does not have. */
+/** Content type of most v1 responses. The charset is upper case, unlike in v2. */
 export const JSON_V1 = 'application/json; charset=UTF-8';
 export const JSON_V2 = 'application/json; charset=utf-8';
-/** Lists of regions are encoded by hand in PD and leave without a JSON type. */
+/** PD encodes region lists with custom code and sends them without a JSON content type. */
 export const OCTETS = 'application/octet-stream';
 const TEXT = 'text/plain; charset=utf-8';
 
-/** A value as JSON. `bigint` becomes a plain number, which is how PD sends its 64-bit ids. */
+/** Builds a JSON response. A `bigint` is written as a plain number, as PD does for 64-bit IDs. */
 export function json(value: unknown, status = 200): Answer {
   return { status, contentType: JSON_V1, body: `${toJson(value, 2)}\n` };
 }
 
-/** Regions, in PD's compact encoding. */
+/** Builds a response in PD's compact encoding for regions. */
 export function octets(value: unknown): Answer {
   return { status: 200, contentType: OCTETS, body: toJson(value) };
 }
 
-/** v2 indents by four. */
+/** Builds a v2 JSON response, indented by four spaces. */
 export function jsonV2(value: unknown, status = 200): Answer {
   return { status, contentType: JSON_V2, body: toJson(value, 4) };
 }
 
-/** Plain text as an error of Go's standard library or of PD's forwarding layer. */
+/** Builds a plain-text error like those from Go's standard library or PD's forwarding layer. */
 export function plainError(status: number, line: string): Answer {
   return { status, contentType: TEXT, noSniff: true, body: `${line}\n` };
 }
 
-/** Plain text without further ado. */
+/** Builds a plain-text 200 response. */
 export function text(body: string): Answer {
   return { status: 200, contentType: TEXT, body };
 }
 
-/** No body, and so no type. */
+/** Builds a response with no body and no content type. */
 export function empty(status = 200): Answer {
   return { status, body: '' };
 }
 
 export const NOT_FOUND = plainError(404, '404 page not found');
-/** Gin's 404 under /pd/api/v2 has neither the line's end nor a charset. */
+/** Gin's 404 under /pd/api/v2 has no trailing newline and no charset. */
 export const NOT_FOUND_V2: Answer = { status: 404, contentType: 'text/plain', body: '404 page not found' };
 export const METHOD_NOT_ALLOWED = empty(405);
 
-/** PD's words before the first store. */
+/** PD's error message until the first store joins. */
 export const NOT_BOOTSTRAPPED_TEXT =
   '[PD:cluster:ErrNotBootstrapped]TiKV cluster not bootstrapped, please start TiKV first';
 
-/** For every question about stores, regions and schedulers that is asked before the first store, or of a follower. */
+/**
+ * Response to any query about stores, regions or schedulers that arrives before the first store joins, or is served by
+ * a follower.
+ */
 export const NOT_BOOTSTRAPPED = json(NOT_BOOTSTRAPPED_TEXT, 500);
 
-/** A request that PD could not read, as an object (PD: `apiutil.ErrorResp`). `data` is Go's error as JSON. */
+/** Builds PD's error object for a malformed request (`apiutil.ErrorResp` in PD). `data` is the Go error as JSON. */
 export function inputError(msg: string, data: object = {}): Answer {
   return json({ code: 'input', msg, data }, 400);
 }
 
-/** v2's word for "I know no leader"; v1's has its own in the forwarding layer. */
+/** The v2 error message for an unknown leader. v1 has its own in the forwarding layer. */
 export const LEADER_NIL_TEXT = '[PD:server:ErrLeaderNil]leader is nil';
 
-/** Go's complaint about a number that is none, in the words of `strconv`. */
+/** Returns Go's `strconv` error message for an invalid number. */
 export function parseErrorText(call: 'Atoi' | 'ParseInt' | 'ParseUint', input: string): string {
   return `strconv.${call}: parsing ${JSON.stringify(input)}: invalid syntax`;
 }

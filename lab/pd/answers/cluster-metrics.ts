@@ -9,13 +9,19 @@ import { type CheckClass, IN_CLASS } from './region-checks.js';
 import { runningSchedulers } from './schedulers.js';
 import { limitsOf } from './store-limits.js';
 
-/** A store silent for so long is "unhealth" in the metrics only (PD: hard-coded 10 min, 30 times its 20 s). */
+/**
+ * Multiple of the disconnect timeout after which a store counts as "unhealth", in the metrics only. PD hard-codes 10
+ * min, which is 30 times its 20 s timeout.
+ */
 const UNHEALTHY_TIMES_DISCONNECTED = 30;
-/** Below this share of free space a store counts as low on space (PD: `low-space-ratio` 0.8). */
+/** Free-space ratio below which a store counts as low on space. Matches PD's `low-space-ratio` of 0.8. */
 const LOW_SPACE_FREE_SHARE = 0.2;
 const SLOW_SCORE = 80;
 
-/** The families that describe stores, regions, settings and schedulers; a follower has only the region gauges, at 0. */
+/**
+ * Returns the metric families for stores, regions, settings and schedulers. A follower exports only the scheduling
+ * allowance and the region gauges, which are 0.
+ */
 export function clusterMetrics(view: PdView): Family[] {
   const serves = view.isLeader && view.state.bootstrappedAtNs !== null;
   if (!serves) return [regionsStatus(() => 0), allowance(view)];
@@ -155,7 +161,7 @@ function regionHeartbeats(view: PdView, stores: readonly StoreMeta[]): Family {
   };
 }
 
-/** The settings that PD shows as numbers. */
+/** Settings that PD exports as numeric metrics. */
 const SHOWN_SETTINGS = [
   'high-space-ratio',
   'hot-region-schedule-limit',

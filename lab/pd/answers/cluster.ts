@@ -3,7 +3,7 @@ import { maxReplicas } from '../settings.js';
 import type { PdView } from '../view.js';
 import { type Answer, json, jsonV2 } from './answer.js';
 
-/** Go's zero time, for a cluster that was never born. */
+/** Go's zero time, used for a cluster that has not been bootstrapped. */
 const NEVER = '0001-01-01T00:00:00Z';
 
 /** `GET /cluster` */
@@ -11,7 +11,9 @@ export function cluster({ state }: PdView): Answer {
   return json({ id: BigInt(state.clusterId ?? '0'), max_peer_count: maxReplicas(state) });
 }
 
-/** `GET /cluster/status`: initialized once the first region was split or has all its replicas. */
+/**
+ * Handles `GET /cluster/status`. The cluster is initialized once its first region has split or has all its replicas.
+ */
 export function clusterStatus(view: PdView): Answer {
   const { bootstrappedAtNs } = view.state;
   return json({
@@ -26,7 +28,10 @@ export function replicationMode(): Answer {
   return json({ mode: 'majority', 'dr-auto-sync': { label_key: '', state: '', acid_consistent: false } });
 }
 
-/** `GET /min-resolved-ts[?scope=cluster]`: 0, as the lab's stores report none. */
+/**
+ * Handles `GET /min-resolved-ts[?scope=cluster]`. Always returns 0, because the lab's stores report no resolved
+ * timestamp.
+ */
 export function minResolvedTs({ state }: PdView, query: URLSearchParams): Answer {
   const scope = query.get('scope') ?? '';
   const ids = scope === 'cluster' ? Object.keys(state.stores) : scope.split(',').filter((id) => id !== '');
@@ -38,12 +43,12 @@ export function minResolvedTs({ state }: PdView, query: URLSearchParams): Answer
   });
 }
 
-/** `GET /gc/safepoint`: nobody holds one. */
+/** Handles `GET /gc/safepoint`. No service has a safe point. */
 export function gcSafePoint(): Answer {
   return json({ service_gc_safe_points: [], gc_safe_point: 0 });
 }
 
-/** `GET /pd/api/v2/keyspaces`: the one that PD makes by itself. */
+/** Handles `GET /pd/api/v2/keyspaces`. Lists only the default keyspace that PD creates. */
 export function keyspaces(view: PdView): Answer {
   return jsonV2({ keyspaces: [defaultKeyspace(view)], next_page_token: '' });
 }
@@ -71,10 +76,10 @@ export const NO_RECOVERY = json([{ info: 'No on-going recovery.' }]);
 /** `GET /admin/cluster/markers/snapshot-recovering` */
 export const NOT_RECOVERING = json({ marked: false });
 
-/** `GET /pd/api/v2/tso/keyspace-groups` of a PD that serves timestamps itself. */
+/** Response to `GET /pd/api/v2/tso/keyspace-groups` from a PD that serves timestamps itself. */
 export const NO_KEYSPACE_GROUPS = jsonV2('keyspace group manager is not initialized', 500);
 
-/** `GET /pd/api/v2/ms/members/{service}` of a PD that is one process. */
+/** Response to `GET /pd/api/v2/ms/members/{service}` from a single-process PD. */
 export const NO_MICRO_SERVICES = jsonV2('not support micro service', 404);
 
 function isInitialized({ regions, state }: PdView): boolean {

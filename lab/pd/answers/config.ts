@@ -12,13 +12,16 @@ export interface LeaderSections {
   readonly replication: unknown;
 }
 
-/** `GET /config` of the leader. */
+/** Handles `GET /config` on the leader. */
 export function config(view: PdView): Answer {
   const sections = { schedule: scheduleOf(view), replication: settingsOf(view, 'replication') };
   return json(configOf(view, sections, view.state.clusterVersion));
 }
 
-/** `GET /config` of a follower: its own settings with the leader's sections in them. Its cluster version may be old. */
+/**
+ * Handles `GET /config` on a follower, which merges the leader's sections into its own settings. Its cluster version
+ * may be stale.
+ */
 export function followerConfig(view: PdView, sections: LeaderSections): Answer {
   return json(configOf(view, sections, view.knownClusterVersion));
 }
@@ -53,7 +56,7 @@ export function labelPropertyConfig(): Answer {
   return json(SERVER_DEFAULTS['label-property']);
 }
 
-/** `GET /config/default`: the settings of a PD that was started without any. */
+/** Handles `GET /config/default`. Returns the settings of a PD started with no configuration. */
 export function defaultConfig(view: PdView): Answer {
   const name = `pd-${view.self.name}`;
   const self = { ...view.self, name, clientUrl: 'http://127.0.0.1:2379', peerUrl: 'http://127.0.0.1:2380' };
@@ -70,7 +73,7 @@ export function defaultConfig(view: PdView): Answer {
   return json({ ...defaults, log, 'label-property': null });
 }
 
-/** The schedule section, with the limits of the stores and the schedulers. */
+/** Returns the schedule section, including store limits and schedulers. */
 function scheduleOf(view: PdView): object {
   return {
     ...settingsOf(view, 'schedule'),
@@ -116,7 +119,7 @@ function configOf(view: PdView, sections: LeaderSections, clusterVersion: string
   };
 }
 
-/** No file: members of the lab log to their standard output, as PD does without `--log-file`. */
+/** Returns log settings with no file name. Lab members log to standard output, as PD does without `--log-file`. */
 function logSettings(level: string): object {
   return {
     level,

@@ -3,15 +3,15 @@ import { lentSetting, settingsOf } from '../settings.js';
 import type { PdView } from '../view.js';
 import { type Answer, json } from './answer.js';
 
-/** The schedulers that can be asked, with the limit that holds each back. */
+/** Schedulers that support diagnostics, and the schedule limit that applies to each. */
 const LIMITS: Readonly<Record<string, 'leader' | 'region'>> = {
   'balance-leader-scheduler': 'leader',
   'balance-region-scheduler': 'region',
 };
 
 /**
- * `GET /schedulers/diagnostic/{name}`: `scheduling` while something of it runs, `pending` while its schedule limit is
- * used up, else `normal`, with the number of stores that are level.
+ * Handles `GET /schedulers/diagnostic/{name}`. An active scheduler is `scheduling` while one of its operators runs, and
+ * `pending` while its schedule limit is exhausted. Otherwise it is `normal`, with the number of balanced stores.
  */
 export function diagnostic(view: PdView, name: string): Answer {
   const counts = LIMITS[name];

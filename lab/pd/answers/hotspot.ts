@@ -3,7 +3,7 @@ import { sum } from '../totals.js';
 import type { PdView } from '../view.js';
 import { type Answer, json } from './answer.js';
 
-/** PD dereferences the cluster that is not there, and its HTTP server answers with the stack. */
+/** PD dereferences a nil cluster, and its HTTP server responds with the stack trace. */
 const PANIC: Answer = {
   status: 500,
   contentType: 'text/plain; charset=utf-8',
@@ -17,7 +17,10 @@ interface Flow {
   readonly keys: number;
 }
 
-/** `GET /hotspot/stores`: bytes and keys per second as the regions' leaders report them; stores report no queries. */
+/**
+ * Handles `GET /hotspot/stores`. Returns bytes and keys per second as reported by region leaders. The stores report no
+ * query rates.
+ */
 export function hotStores(view: PdView): Answer {
   if (!view.isLeader || view.state.bootstrappedAtNs === null) return PANIC;
   const [writes, reads] = [perStore(view, writeFlow), perStore(view, readFlow)];
@@ -33,7 +36,10 @@ export function hotStores(view: PdView): Answer {
   });
 }
 
-/** `GET /hotspot/regions/read|write[?store_id=]`: the stores' flow. No region is ever called hot here. */
+/**
+ * Handles `GET /hotspot/regions/read|write[?store_id=]`. Returns each store's flow. The simulator never reports a
+ * region as hot.
+ */
 export function hotRegions(
   view: PdView,
   { kind, query }: { readonly kind: 'read' | 'write'; readonly query: URLSearchParams },
@@ -51,7 +57,7 @@ export function hotRegions(
   });
 }
 
-/** `GET /hotspot/buckets`: there are none. */
+/** Handles `GET /hotspot/buckets`. The simulator has no buckets. */
 export function hotspotBuckets(): Answer {
   return json({});
 }
@@ -74,7 +80,7 @@ function perStore(view: PdView, of: (view: PdView, storeId: number) => Flow): Ma
   return new Map(living.map(({ id }) => [String(id), of(view, id)]));
 }
 
-/** Every replica of a region writes what the leader writes. */
+/** Returns a store's write rate. Every replica of a region writes the same data as its leader. */
 function writeFlow(view: PdView, storeId: number): Flow {
   const here = view.regions.onStore(storeId);
   return perSecond(view, { bytes: sum(here, (one) => one.writtenBytes), keys: sum(here, (one) => one.writtenKeys) });

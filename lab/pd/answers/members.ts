@@ -3,7 +3,10 @@ import type { Member } from '../members.js';
 import type { PdView } from '../view.js';
 import { type Answer, json } from './answer.js';
 
-/** `GET /members`: the group, PD's leader and etcd's. Killed members stay listed as they are. */
+/**
+ * Handles `GET /members`. Returns the members, the PD leader and the etcd leader. Killed members stay in the list
+ * unchanged.
+ */
 export function members(view: PdView): Answer {
   return json({
     header: { cluster_id: BigInt(view.state.clusterId ?? '0') },
@@ -13,12 +16,12 @@ export function members(view: PdView): Answer {
   });
 }
 
-/** `GET /leader`: name, id and addresses only. */
+/** Handles `GET /leader`. Returns only the name, ID and addresses. */
 export function leader(view: PdView): Answer {
   return json(view.leader === null ? null : shortForm(view.leader));
 }
 
-/** `GET /health`: always 200; a member that did not answer a ping is `false`. */
+/** Handles `GET /health`. The status is always 200, and a member that failed a ping has `health: false`. */
 export function health(view: PdView): Answer {
   return json(
     view.members.map((member) => ({

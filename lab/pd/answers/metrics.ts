@@ -7,8 +7,8 @@ import { clusterMetrics } from './cluster-metrics.js';
 const ETCD_CLIENT = 'server-etcd-client';
 
 /**
- * `GET /metrics` of this member. Only the leader has the families about stores; a follower's region gauges are 0, and a
- * reader must tell the two apart by `etcd_server_is_leader`.
+ * Handles `GET /metrics` for this member. Only the leader exports store metrics, and a follower's region gauges are 0.
+ * Clients must use `etcd_server_is_leader` to distinguish the two.
  */
 export function metrics(view: PdView): Answer {
   const families = [...etcdMetrics(view), ...serverMetrics(view), ...clusterMetrics(view)];

@@ -2,7 +2,7 @@ import { BUILD } from '../build.js';
 import type { PdView } from '../view.js';
 import { type Answer, json, jsonV2, plainError, text } from './answer.js';
 
-/** `GET /status`: which build, since when. */
+/** Handles `GET /status`. Returns the build and the start time. */
 export function status(view: PdView): Answer {
   return json({
     build_ts: BUILD.builtAt,
@@ -12,19 +12,19 @@ export function status(view: PdView): Answer {
   });
 }
 
-/** `GET /version`: the real build fields are in `/status`. */
+/** Handles `GET /version`. Its build fields are empty, and the actual values are in `/status`. */
 export function version(): Answer {
   return json({ version: BUILD.version, build_time: '', hash: '', branch: '' });
 }
 
-/** `GET /pd/api/v2/ready`: a leader is ready once it has its regions; followers are always. */
+/** Handles `GET /pd/api/v2/ready`. A leader is ready once it has loaded its regions. Followers are always ready. */
 export function ready(view: PdView, ask: { readonly verbose: boolean }): Answer {
   const loaded = !view.isLeader || view.state.bootstrappedAtNs !== null;
   const answer = jsonV2({ region_loaded: loaded }, loaded ? 200 : 500);
   return ask.verbose ? answer : { status: answer.status, body: '' };
 }
 
-/** etcd's `/version`. */
+/** Handles etcd's `/version`. */
 export function etcdVersion(): Answer {
   return {
     status: 200,
@@ -33,14 +33,14 @@ export function etcdVersion(): Answer {
   };
 }
 
-/** etcd's `/health`, once a linearizable read went through. */
+/** etcd's `/health` response after a successful linearizable read. */
 export const ETCD_HEALTHY = text(JSON.stringify({ health: 'true', reason: '' }));
 
-/** etcd's `/health` without a Raft leader. */
+/** etcd's `/health` response when there is no Raft leader. */
 export const ETCD_NO_LEADER: Answer = plainError(503, JSON.stringify({ health: 'false', reason: 'RAFT NO LEADER' }));
 
-/** etcd's `/livez` and `/readyz`. */
+/** etcd's `/livez` and `/readyz` response. */
 export const ETCD_OK = plainError(200, 'ok');
 
-/** `/dashboard/` of a build without it. */
+/** Response to `/dashboard/` from a build without the dashboard. */
 export const DASHBOARD = text('Dashboard is not built.\n');

@@ -6,10 +6,13 @@ import { type Answer, json, parseErrorText } from './answer.js';
 
 export const OPERATOR_NOT_FOUND = json('[PD:operator:ErrOperatorNotFound]operator not found', 500);
 
-/** What `?kind=` can ask for; nothing waits here, an operator that cannot start is made again later. */
+/**
+ * Supported values of `?kind=`. The simulator has no waiting operators, because one that cannot start is recreated
+ * later.
+ */
 const KINDS: readonly string[] = ['admin', 'leader', 'region'] satisfies Kind[];
 
-/** `GET /operators[?kind=][&object]`. A kind without a match is `null`. */
+/** Handles `GET /operators[?kind=][&object]`. Returns `null` if no operator matches the kind. */
 export function operators({ schedule, process }: PdView, query: URLSearchParams): Answer {
   const kind = query.get('kind');
   const found = kind === null ? schedule.operators : schedule.operators.filter((each) => isOfKind(each, kind));
@@ -18,7 +21,7 @@ export function operators({ schedule, process }: PdView, query: URLSearchParams)
   return json(found.map((each) => operatorText(each, startOf(process))));
 }
 
-/** `GET /operators/{region}`: the one that runs, else the last one that ended. */
+/** Handles `GET /operators/{region}`. Returns the running operator, or otherwise the last one that finished. */
 export function operator({ schedule, process }: PdView, id: string): Answer {
   if (!/^\d+$/.test(id)) return json(parseErrorText('ParseUint', id), 400);
   const ofRegion = ({ regionId }: Operator) => regionId === Number(id);
@@ -26,7 +29,9 @@ export function operator({ schedule, process }: PdView, id: string): Answer {
   return found === undefined ? OPERATOR_NOT_FOUND : json(statusText(found, startOf(process)));
 }
 
-/** `GET /operators/records[?from=]`: those that ended since `from` (unix seconds), as far as they are remembered. */
+/**
+ * Handles `GET /operators/records[?from=]`. Returns the retained operators that finished since `from` (Unix seconds).
+ */
 export function operatorRecords({ schedule, process }: PdView, query: URLSearchParams): Answer {
   const from = query.get('from') ?? '';
   if (from !== '' && !/^[-+]?\d+$/.test(from)) return json(parseErrorText('ParseInt', from), 400);
@@ -39,7 +44,7 @@ function isOfKind({ kinds }: Operator, kind: string): boolean {
   return KINDS.includes(kind) && kinds.includes(kind as Kind);
 }
 
-/** Unix nanoseconds. */
+/** Returns the process start time in Unix nanoseconds. */
 function startOf({ startedAt }: PdView['process']): bigint {
   return BigInt(Math.round(startedAt * 1e6)) * 1_000n;
 }

@@ -6,9 +6,9 @@ import type { PdView } from '../view.js';
 import { type Answer, json, parseErrorText } from './answer.js';
 import { regionList } from './region-info.js';
 
-/** Up to this many MiB a region counts as empty (PD: `EmptyRegionApproximateSize`). */
+/** Maximum size in MiB of a region that counts as empty (`EmptyRegionApproximateSize` in PD). */
 export const EMPTY_REGION_MIB = 1;
-/** From here on a region should have been split (TiKV: `region-max-size`, `region-max-keys`). */
+/** Thresholds at which a region should have been split (`region-max-size` and `region-max-keys` in TiKV). */
 const OVERSIZED_MIB = 144;
 const OVERSIZED_KEYS = 1_440_000;
 
@@ -26,7 +26,10 @@ export type CheckClass =
 
 type Test = (report: RegionReport, state: PdState) => boolean;
 
-/** Down and pending peers come from the leader's last heartbeat, and stay as long as it is silent. */
+/**
+ * Membership test for each check class. Down and pending peers come from the leader's last heartbeat and persist until
+ * it sends another.
+ */
 export const IN_CLASS: Readonly<Record<CheckClass, Test>> = {
   'miss-peer': ({ region }, state) => region.peers.length < maxReplicas(state),
   'extra-peer': ({ region }, state) => region.peers.length > maxReplicas(state),

@@ -1,12 +1,12 @@
 import type { Peer, RegionReport } from '../model.js';
 import { type Answer, octets } from './answer.js';
 
-/** Regions as PD lists them. */
+/** Builds a region list in PD's format. */
 export function regionList(reports: readonly RegionReport[]): Answer {
   return octets({ count: reports.length, regions: reports.map(regionInfo) });
 }
 
-/** What PD says of a region that it does not know. */
+/** PD's response for an unknown region. */
 export const UNKNOWN_REGION = {
   id: 0,
   start_key: '',
@@ -21,7 +21,7 @@ export const UNKNOWN_REGION = {
   approximate_keys: 0,
 };
 
-/** One region, with what its leader last reported. */
+/** Formats one region with the data that its leader last reported. */
 export function regionInfo(report: RegionReport): object {
   const { region, downPeers, pendingPeers } = report;
   return {

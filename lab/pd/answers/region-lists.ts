@@ -5,11 +5,11 @@ import type { PdView } from '../view.js';
 import { type Answer, json, octets, parseErrorText } from './answer.js';
 import { regionInfo, regionList, UNKNOWN_REGION } from './region-info.js';
 
-/** What PD lists without a `limit`, and at most with one (PD: `defaultRegionLimit`, `maxRegionLimit`). */
+/** Default and maximum values of `limit` (`defaultRegionLimit` and `maxRegionLimit` in PD). */
 const DEFAULT_LIMIT = 16;
 const MOST = 10_240;
 
-/** The orders of `GET /regions/{order}`, highest first. */
+/** Sort keys for `GET /regions/{order}`, which lists the highest first. */
 const ORDERS: Readonly<Record<string, (report: RegionReport) => number>> = {
   writeflow: ({ writtenBytes }) => writtenBytes,
   readflow: ({ readBytes }) => readBytes,
@@ -19,7 +19,7 @@ const ORDERS: Readonly<Record<string, (report: RegionReport) => number>> = {
   version: ({ region }) => region.epoch.version,
 };
 
-/** The key ranges of keyspace 0, raw and transactional, encoded as TiKV does (PD: `keyspace.MakeRegionBound`). */
+/** Raw and transactional key ranges of keyspace 0, in TiKV's encoding (`keyspace.MakeRegionBound` in PD). */
 const KEYSPACE_0 = [
   { startKey: '7200000000000000FB', endKey: '7200000100000000FB', limit: 0 },
   { startKey: '7800000000000000FB', endKey: '7800000100000000FB', limit: 0 },
@@ -38,13 +38,13 @@ export function topRegions(view: PdView, ask: { readonly by: string; readonly qu
   );
 }
 
-/** `GET /region/key/{key}`: the key as raw bytes, escaped in the path. */
+/** Handles `GET /region/key/{key}`. The key is raw bytes, escaped in the path. */
 export function regionAtKey(view: PdView, key: string): Answer {
   const report = view.regions.at(hexOf(key));
   return octets(report === undefined ? UNKNOWN_REGION : regionInfo(report));
 }
 
-/** `GET /regions/key?key=&end_key=&limit=`: the regions from a key on, in key order. */
+/** Handles `GET /regions/key?key=&end_key=&limit=`. Returns regions in key order, starting at `key`. */
 export function regionsFromKey(view: PdView, query: URLSearchParams): Answer {
   const limit = limitOf(query);
   if (typeof limit === 'string') return json(limit, 400);
@@ -52,15 +52,15 @@ export function regionsFromKey(view: PdView, query: URLSearchParams): Answer {
   return regionList(view.regions.scan({ startKey, endKey, limit }));
 }
 
-/** `GET /regions/keyspace/id/{id}`: only keyspace 0 exists here. */
+/** Handles `GET /regions/keyspace/id/{id}`. The simulator has only keyspace 0. */
 export function keyspaceRegions(view: PdView, id: string): Answer {
   if (!/^\d+$/.test(id)) return json(parseErrorText('ParseUint', id), 400);
   return regionList(id === '0' ? KEYSPACE_0.flatMap((range) => view.regions.scan(range)) : []);
 }
 
 /**
- * `GET /regions/sibling/{id}`: both neighbours. PD writes both into one buffer, so the last region of the key space, which
- * has none to the right, shows its left neighbour twice.
+ * Handles `GET /regions/sibling/{id}`. Returns both neighbours. PD reuses one buffer for them, so the last region,
+ * which has no right neighbour, lists its left neighbour twice.
  */
 export function siblings(view: PdView, id: string): Answer {
   if (!/^\d+$/.test(id)) return json(parseErrorText('ParseUint', id), 400);
@@ -73,7 +73,7 @@ export function siblings(view: PdView, id: string): Answer {
   return octets({ count: 2, regions: [before, right === undefined ? before : regionInfo(right)] });
 }
 
-/** `GET /regions/range-holes`: key ranges that no region covers, as pairs of keys. */
+/** Handles `GET /regions/range-holes`. Returns the key ranges that no region covers, as key pairs. */
 export function rangeHoles(view: PdView): Answer {
   return json(holesIn(view.regions));
 }

@@ -4,7 +4,7 @@ import { type Answer, json, octets, parseErrorText } from './answer.js';
 import { EMPTY_REGION_MIB } from './region-checks.js';
 import { regionInfo, regionList, UNKNOWN_REGION } from './region-info.js';
 
-/** `GET /regions`: all of them, whatever `limit` says. */
+/** Handles `GET /regions`. Returns all regions and ignores `limit`. */
 export function regions(view: PdView): Answer {
   return regionList(view.regions.all());
 }
@@ -14,14 +14,14 @@ export function regionCount(view: PdView): Answer {
   return json({ count: view.regions.size, regions: null });
 }
 
-/** `GET /region/id/{id}`: an unknown region is a region with id 0, not an error. */
+/** Handles `GET /region/id/{id}`. An unknown ID returns a region with ID 0 rather than an error. */
 export function region(view: PdView, id: string): Answer {
   if (!/^\d+$/.test(id)) return json(parseErrorText('ParseUint', id), 400);
   const report = view.regions.get(Number(id));
   return octets(report === undefined ? UNKNOWN_REGION : regionInfo(report));
 }
 
-/** `GET /regions/store/{id}`: none for an unknown store. */
+/** Handles `GET /regions/store/{id}`. Returns an empty list for an unknown store. */
 export function regionsOnStore(view: PdView, id: string, query: URLSearchParams): Answer {
   if (!/^\d+$/.test(id)) return json(parseErrorText('ParseUint', id), 400);
   const here = view.regions.onStore(Number(id));
@@ -29,7 +29,10 @@ export function regionsOnStore(view: PdView, id: string, query: URLSearchParams)
   return regionList(leadersOnly ? here.filter(({ leader }) => leader?.storeId === Number(id)) : here);
 }
 
-/** `GET /stats/region[?count]`: with `count` only the number of regions is filled. Stores with nothing are absent. */
+/**
+ * Handles `GET /stats/region[?count]`. With `count`, only the region count is filled in. Stores with a zero count are
+ * omitted.
+ */
 export function regionStats(view: PdView, query: URLSearchParams): Answer {
   const all = view.regions.all();
   if (query.has('count')) return json(statsOf({ count: all.length }));

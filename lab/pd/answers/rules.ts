@@ -3,12 +3,12 @@ import { maxReplicas, settingsOf } from '../settings.js';
 import type { PdView } from '../view.js';
 import { type Answer, json, parseErrorText } from './answer.js';
 
-/** PD's only group and rule as long as nobody writes others, which this stand-in does not take. */
+/** PD's default placement group and rule. The simulator accepts no others. */
 export const DEFAULT_RULE = { group: 'pd', id: 'default' } as const;
 const { group: GROUP, id: RULE } = DEFAULT_RULE;
 const RULE_NOT_FOUND = json('[PD:placement:ErrRuleNotFound]rule not found', 404);
 
-/** Keyspace 0 and its key ranges: the one region label rule that PD writes by itself. */
+/** The only region label rule that PD creates itself, covering keyspace 0 and its key ranges. */
 const KEYSPACE_RULE = {
   id: 'keyspaces/0',
   index: 0,
@@ -25,7 +25,7 @@ export function rules(view: PdView): Answer {
   return json([defaultRule(view)]);
 }
 
-/** `GET /config/rules/group/{group}`: an unknown group is `null`, not an error. */
+/** Handles `GET /config/rules/group/{group}`. An unknown group returns `null` rather than an error. */
 export function rulesOfGroup(view: PdView, group: string): Answer {
   return json(group === GROUP ? [defaultRule(view)] : null);
 }
@@ -45,12 +45,12 @@ export function ruleGroup(group: string): Answer {
   return group === GROUP ? json({ id: GROUP }) : RULE_NOT_FOUND;
 }
 
-/** `GET /config/placement-rule`: groups with their rules. */
+/** Handles `GET /config/placement-rule`. Returns the groups with their rules. */
 export function placementGroups(view: PdView): Answer {
   return json([bundle(view, GROUP)]);
 }
 
-/** `GET /config/placement-rule/{group}`: an unknown group is an empty one. */
+/** Handles `GET /config/placement-rule/{group}`. An unknown group is returned as empty. */
 export function placementGroup(view: PdView, group: string): Answer {
   return json(bundle(view, group));
 }
@@ -65,7 +65,7 @@ export function rulesOfRegion(view: PdView, id: string): Answer {
   return withRegion(view, id, () => json([defaultRule(view)]));
 }
 
-/** `GET /config/rules/region/{id}/detail`: which peers satisfy the rule, and which are too many. */
+/** Handles `GET /config/rules/region/{id}/detail`. Lists the peers that satisfy the rule and the orphan peers. */
 export function rulesOfRegionInDetail(view: PdView, id: string): Answer {
   return withRegion(view, id, ({ region }) => {
     const voters = region.peers.filter(({ role }) => role === 'Voter');

@@ -6,7 +6,7 @@ import { type Answer, json, NOT_FOUND } from './answer.js';
 
 const EVERYWHERE = [{ 'end-key': '', 'start-key': '' }];
 
-/** PD's defaults of the hot region balancer (PD: `hot_region_config.go`). */
+/** PD's defaults for the hot region scheduler (`hot_region_config.go` in PD). */
 const HOT_REGION = {
   'min-hot-byte-rate': 100,
   'min-hot-key-rate': 10,
@@ -32,7 +32,7 @@ const HOT_REGION = {
   'history-sample-interval': '30s',
 };
 
-/** What each kind shows of itself; kinds that are not here have no route of their own. */
+/** Builds the configuration response for each scheduler type. Types not listed have no configuration route. */
 const LISTS: Readonly<Record<string, (entry: SchedulerEntry, view: PdView) => object>> = {
   'balance-leader-scheduler': ({ batch = BALANCE_BATCH }) => ({ ranges: EVERYWHERE, batch }),
   'balance-hot-region-scheduler': () => HOT_REGION,
@@ -41,14 +41,17 @@ const LISTS: Readonly<Record<string, (entry: SchedulerEntry, view: PdView) => ob
   'grant-leader-scheduler': ({ storeIds }) => ({ 'store-id-ranges': ranges(storeIds) }),
 };
 
-/** `GET /scheduler-config/{name}/list`: 404 for a scheduler that does not run. */
+/** Handles `GET /scheduler-config/{name}/list`. Returns 404 if the scheduler is not running. */
 export function schedulerConfig(view: PdView, name: string): Answer {
   const entry = runningEntry(view.state.schedulers, name);
   const list = LISTS[name];
   return entry === undefined || list === undefined ? NOT_FOUND : json(list(entry, view));
 }
 
-/** The store that is held; slow links never hold one (PD: `enable-network-slow-store` is false). */
+/**
+ * Returns the evict-slow-store configuration, including the evicted store. Slow links never cause an eviction, because
+ * PD's `enable-network-slow-store` is false.
+ */
 function evictSlowStore({ storeIds = [], recoverySeconds, batch = EVICT_BATCH }: SchedulerEntry, view: PdView): object {
   return {
     disabled: false,

@@ -6,15 +6,18 @@ import { type Answer, json } from './answer.js';
 
 const NANOS_PER_SECOND = 1_000_000_000n;
 
-/** The schedulers that a leader lists now, paused ones too: none until it knows its regions. */
+/**
+ * Returns the schedulers that the leader lists, including paused ones. The list is empty until the leader has loaded
+ * its regions.
+ */
 export function runningSchedulers(view: PdView): readonly string[] {
   if (!view.schedule.prepared) return [];
   return view.state.schedulers.filter(({ disable }) => !disable).map(({ type }) => schedulerName(type));
 }
 
 /**
- * `GET /schedulers[?status=paused|disabled][&timestamp]`. PD lists none as disabled, not even those that somebody
- * removed; an unknown status is no filter.
+ * Handles `GET /schedulers[?status=paused|disabled][&timestamp]`. PD never lists a scheduler as disabled, even a
+ * removed one. An unknown status is ignored.
  */
 export function schedulers(view: PdView, query: URLSearchParams): Answer {
   const status = query.get('status');

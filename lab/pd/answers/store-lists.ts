@@ -7,7 +7,7 @@ import { storeList } from './stores.js';
 
 const STATE_NAMES: readonly StateName[] = ['Up', 'Disconnected', 'Down', 'Offline', 'Tombstone'];
 
-/** `GET /stores/check?state=`: by the names that a person knows, in any case; repeatable. */
+/** Handles `GET /stores/check?state=`. `state` is a case-insensitive state name and can be repeated. */
 export function storesByState(view: PdView, query: URLSearchParams): Answer {
   const asked = query.getAll('state').map((name) => ({ name, state: stateOf(name) }));
   const unknown = asked.find(({ state }) => state === undefined);
@@ -16,14 +16,17 @@ export function storesByState(view: PdView, query: URLSearchParams): Answer {
   return storeList(view, (store) => states.length === 0 || states.includes(nameNow(view, store)));
 }
 
-/** `GET /labels`: every label of every store, once each. */
+/** Handles `GET /labels`. Returns the distinct labels of all stores. */
 export function labels(view: PdView): Answer {
   const all = Object.values(view.state.stores).flatMap((store) => store.labels);
   const once = new Map(all.map((label) => [`${label.key}=${label.value}`, label]));
   return json([...once.values()].map(({ key, value }) => ({ key, value })));
 }
 
-/** `GET /labels/stores?name=&value=`: the stores with a label that matches both as patterns; Tombstones too. */
+/**
+ * Handles `GET /labels/stores?name=&value=`. Returns the stores with a label that matches both patterns, including
+ * Tombstones.
+ */
 export function storesWithLabel(view: PdView, query: URLSearchParams): Answer {
   const [name, value] = [pattern(query.get('name')), pattern(query.get('value'))];
   if (name === null || value === null) return json('error parsing regexp', 400);

@@ -2,15 +2,18 @@ import type { NodeState } from '../model.js';
 import type { PdView } from '../view.js';
 import { type Answer, json, parseErrorText } from './answer.js';
 
-/** Go's `math.MaxFloat64`: PD's "I do not know how long". */
+/** Go's `math.MaxFloat64`, which PD uses for an unknown remaining time. */
 const FOREVER = Number.MAX_VALUE;
 
-/** A store that is preparing shows no progress on a small cluster: it serves with PD's next round. */
+/**
+ * Actions that report progress. `preparing` is left out, because on a small cluster a store starts serving in PD's next
+ * round.
+ */
 const ACTIONS: Readonly<Record<string, NodeState>> = { removing: 'Removing' };
 
 /**
- * `GET /stores/progress?id=` and `?action=removing|preparing`. How fast a store empties is not measured: a removal shows
- * no progress until it is over.
+ * Handles `GET /stores/progress?id=` and `?action=removing|preparing`. The drain rate is not measured, so a removal
+ * shows no progress until it completes.
  */
 export function storeProgress(view: PdView, query: URLSearchParams): Answer {
   const [id, action] = [query.get('id') ?? '', query.get('action') ?? ''];

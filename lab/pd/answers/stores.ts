@@ -11,7 +11,7 @@ import { type Answer, inputError, json, parseErrorText } from './answer.js';
 const STATES: readonly StoreState[] = ['Up', 'Offline', 'Tombstone'];
 const NODE_STATES: readonly NodeState[] = ['Preparing', 'Serving', 'Removing', 'Removed'];
 const NANOS_PER_SECOND = 1_000_000_000n;
-/** PD: `minWeight`. */
+/** Matches `minWeight` in PD. */
 const LEAST_WEIGHT = 1e-6;
 
 const NO_STATS: StoreStats = {
@@ -26,7 +26,7 @@ const NO_STATS: StoreStats = {
   isStopping: false,
 };
 
-/** `GET /stores[?state=0&state=1]`: Up and Offline unless asked otherwise, by number. */
+/** Handles `GET /stores[?state=0&state=1]`. States are given by number, and the default is Up and Offline. */
 export function stores(view: PdView, query: URLSearchParams): Answer {
   const asked = query.getAll('state');
   const wrong = asked.find((state) => !/^[-+]?\d+$/.test(state));
@@ -35,7 +35,7 @@ export function stores(view: PdView, query: URLSearchParams): Answer {
   return storeList(view, ({ state }) => states.includes(state));
 }
 
-/** The stores that match, with their status. */
+/** Builds a list of the matching stores with their status. */
 export function storeList(view: PdView, matches: (store: StoreMeta) => boolean): Answer {
   const found = Object.values(view.state.stores).filter(matches);
   return json({ count: found.length, stores: found.map((store) => storeInfo(view, store)) });
@@ -49,7 +49,7 @@ export function store(view: PdView, id: string): Answer {
   return json(storeInfo(view, found));
 }
 
-/** PD's complaint about a store that it does not know; most changes have 500. */
+/** Builds PD's error for an unknown store. Most write endpoints use status 500. */
 export function storeNotFound(id: string | number, status: 404 | 500): Answer {
   return json(`[PD:core:ErrStoreNotFound]store ${id} not found`, status);
 }
@@ -114,12 +114,12 @@ function statusOf(view: PdView, store: StoreMeta): object {
   };
 }
 
-/** PD takes a weight of 0 for one millionth, which drains the store. */
+/** Divides a score by its weight. PD treats a weight of 0 as one millionth, which drains the store. */
 function weighed(score: number, weight: number): number {
   return score / Math.max(weight, LEAST_WEIGHT);
 }
 
-/** Go's `omitempty`: PD leaves zero fields out, so `state` is absent for Up. */
+/** Drops zero-valued fields like Go's `omitempty`, so `state` is absent for an Up store. */
 function withoutZeros(fields: object, { always = [] as string[] } = {}): object {
   const isZero = (value: unknown) => !value || (typeof value === 'object' && Object.keys(value).length === 0);
   return Object.fromEntries(Object.entries(fields).filter(([key, value]) => always.includes(key) || !isZero(value)));

@@ -6,10 +6,10 @@ import { totalsOf } from '../totals.js';
 import type { PdView } from '../view.js';
 import { type Answer, json } from './answer.js';
 
-/** Unix seconds of Go's zero time: nobody asked for a beginning. */
+/** Go's zero time in Unix seconds, used when no start time is requested. */
 const GO_ZERO_TIME = -62_135_596_800;
 
-/** `GET /trend`: the stores with sizes in plain bytes. No operator ever moved anything, so there is no history. */
+/** Handles `GET /trend`. Returns the stores with sizes in plain bytes. The operator history is always empty. */
 export function trend(view: PdView): Answer {
   const living = Object.values(view.state.stores).filter(({ state }) => state !== 'Tombstone');
   return json({

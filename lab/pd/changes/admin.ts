@@ -7,13 +7,16 @@ import type { PdView } from '../view.js';
 import { readJson, readObject } from './body.js';
 
 const RECOVERY = '[PD:unsaferecovery:ErrUnsafeRecoveryInvalidInput]invalid input';
-/** Unsafe recovery rewrites the stores' Raft groups, which the lab's stores cannot do. */
+/** Unsafe recovery rewrites the stores' Raft groups, which the lab's stores do not support. */
 const CANNOT_RECOVER = json('this stand-in of PD cannot recover regions by force', 501);
 
-/** `GET /metric/query` of a PD that was told of no Prometheus. */
+/** Response to `GET /metric/query` from a PD with no Prometheus configured. */
 export const NO_METRIC_STORAGE = plainError(500, "metric storage doesn't set");
 
-/** `POST /admin/log` with a level as a JSON string, for the member that is asked. The lab's logs have one level. */
+/**
+ * Handles `POST /admin/log`, which takes a JSON string with the receiving member's log level. The level is only
+ * validated, because lab logs have a single level.
+ */
 export function setLogLevel({ body }: Ask): Outcome {
   const read = readJson(body);
   if (!read.ok) return read.answer;
@@ -21,7 +24,10 @@ export function setLogLevel({ body }: Ask): Outcome {
   return json(`log level ${read.value} is illegal`, 400);
 }
 
-/** `POST /admin/unsafe/remove-failed-stores`: PD's refusals; what PD would take is refused here. */
+/**
+ * Handles `POST /admin/unsafe/remove-failed-stores`. Reproduces PD's validation errors. A request that PD would accept
+ * gets a 501.
+ */
 export function removeFailedStores(view: PdView, { body }: Ask): Outcome {
   const read = readObject(body);
   if (!read.ok) return read.answer;
@@ -33,7 +39,7 @@ export function removeFailedStores(view: PdView, { body }: Ask): Outcome {
   return alive === undefined ? CANNOT_RECOVER : json(`${RECOVERY} store ${alive} is up and connected`, 500);
 }
 
-/** `POST /admin/reset-ts`: never backwards. Forwards it is not served. */
+/** Handles `POST /admin/reset-ts`. Moving backwards is rejected, as in PD. Moving forwards is not supported. */
 export function resetTimestamp(view: PdView, { body }: Ask): Outcome {
   const read = readObject(body);
   if (!read.ok) return read.answer;
@@ -45,7 +51,10 @@ export function resetTimestamp(view: PdView, { body }: Ask): Outcome {
   return json('[PD:tso:ErrResetUserTimestamp]reset user timestamp failed, the specified ts is smaller than now', 403);
 }
 
-/** `DELETE /admin/cache/region/{id}`: until its leader's next heartbeat; a region that is not there does not matter. */
+/**
+ * Handles `DELETE /admin/cache/region/{id}`. Drops the region until its leader's next heartbeat. An unknown region is
+ * not an error.
+ */
 export function forgetRegion(id: string): Outcome {
   if (!/^\d+$/.test(id)) return json(parseErrorText('ParseUint', id), 400);
   return {
@@ -55,12 +64,12 @@ export function forgetRegion(id: string): Outcome {
   };
 }
 
-/** `DELETE /gc/safepoint/{service}`: nobody holds one, and PD does not mind. */
+/** Handles `DELETE /gc/safepoint/{service}`. No service has a safe point, and PD reports success regardless. */
 export function removeSafePoint(): Outcome {
   return json('Delete service GC safepoint successfully.');
 }
 
-/** The lower bits of a timestamp count within one millisecond. */
+/** Number of low timestamp bits that form the logical counter within one millisecond. */
 const LOGICAL_BITS = 18n;
 
 function isConnected(view: PdView, id: number): boolean {

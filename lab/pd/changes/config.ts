@@ -11,7 +11,7 @@ import { readObject } from './body.js';
 
 const UPDATED = json('The config is updated.');
 
-/** What can be set for a while (PD: `supportedTTLConfigs`). */
+/** Settings that can be set with a TTL (`supportedTTLConfigs` in PD). */
 const LENDABLE = [
   'max-snapshot-count',
   'enable-location-replacement',
@@ -26,14 +26,14 @@ const LENDABLE = [
   'enable-tikv-split-region',
 ].map((name) => `schedule.${name}`);
 
-/** One setting that was asked for, or why PD does not take it. */
+/** A requested setting, or the reason why PD rejects it. */
 type Item =
   | { readonly ok: true; readonly name: string; readonly value: SettingValue }
   | { readonly ok: false; readonly fault: string };
 
 /**
- * `POST /config[?ttlSecond=]`. The settings are taken one by one, so those before a bad one stay. With `ttlSecond` they
- * hold for so long and do not show; 0 ends that.
+ * Handles `POST /config[?ttlSecond=]`. Settings are applied in order, so those before an invalid one persist. With
+ * `ttlSecond`, they apply for that long and are not shown in the configuration. A TTL of 0 removes them.
  */
 export function setConfig(view: PdView, { body, query }: Ask): Outcome {
   const read = readObject(body);
@@ -42,7 +42,9 @@ export function setConfig(view: PdView, { body, query }: Ask): Outcome {
   return ttl === null ? setAll(view, read.value) : lend(view, read.value, ttl);
 }
 
-/** `POST /config/schedule` and `/config/replicate`: a part of the section. Keys that PD does not know are passed over. */
+/**
+ * Handles `POST /config/schedule` and `/config/replicate`, which update part of a section. Unknown keys are ignored.
+ */
 export function setSection(view: PdView, section: 'schedule' | 'replication', { body }: Ask): Outcome {
   const read = readObject(body, section === 'schedule' ? 'config.ScheduleConfig' : 'config.ReplicationConfig');
   if (!read.ok) return read.answer;
@@ -83,7 +85,7 @@ function set(settings: Readonly<Record<string, SettingValue>>): Change {
 interface Asked {
   readonly key: string;
   readonly value: unknown;
-  /** What the same request set before. */
+  /** Settings applied earlier in the same request. */
   readonly before: Readonly<Record<string, SettingValue>>;
 }
 
@@ -113,7 +115,7 @@ type Place =
   | { readonly section: SectionName; readonly name: string; readonly known: SettingValue }
   | { readonly fault: string };
 
-/** PD looks a bare name up in every section. */
+/** Resolves a key to its section. PD searches every section for a name without a prefix. */
 function placeOf(key: string): Place {
   const dot = key.indexOf('.');
   const [prefix, name] = dot === -1 ? [null, key] : [key.slice(0, dot), key.slice(dot + 1)];
@@ -139,7 +141,7 @@ function lend(view: PdView, asked: Readonly<Record<string, unknown>>, ttl: strin
   return { commands: [{ kind: 'lend', settings }], answer: json('The ttl config is updated.'), lostStatus: 400 };
 }
 
-/** PD keeps a lent value as text and looks at its type only when it is used. */
+/** PD stores a TTL value as text and checks its type only when it is used. */
 function lendable(value: unknown): SettingValue {
   return typeof value === 'number' ? value : String(value);
 }
@@ -153,12 +155,12 @@ function ofSection(section: string, settings: Readonly<Record<string, SettingVal
   return Object.fromEntries(mine.map(([name, value]) => [name.slice(section.length + 1), value]));
 }
 
-/** Of `/config` PD answers with the bare text of what the other routes wrap into an object. */
+/** On `/config`, PD returns the bare error message that other routes wrap in an object. */
 function plainFault(body: string): Outcome {
   return json((JSON.parse(body) as { readonly msg: string }).msg, 400);
 }
 
-/** Go's error as JSON, for the complaints that have fields. */
+/** Returns the JSON fields of Go's error, for errors that have them. */
 function goErrorData({ fault, name, body }: { fault: string; name: string; body: string }): object {
   const typed = /^json: cannot unmarshal (.+) into Go struct field (\w+)\.\S+ of type/.exec(fault);
   if (typed === null) return {};

@@ -3,11 +3,11 @@ import type { Ask, Outcome } from '../route.js';
 import type { PdView } from '../view.js';
 import { readObject } from './body.js';
 
-/** etcd lets nobody go if those who are left and alive would be no majority. */
+/** etcd refuses to remove a member if the remaining live members would not form a quorum. */
 const FEW = 'etcdserver: re-configuration failed due to not enough started members';
 const NOT_ENOUGH = json(`[PD:etcd:ErrEtcdMemberRemove]${FEW}: ${FEW}`, 500);
 
-/** `POST /members/name/{name}` with `leader-priority`; PD passes over properties that it does not know. */
+/** Handles `POST /members/name/{name}` with `leader-priority`. PD ignores unknown properties. */
 export function setMember(view: PdView, name: string, { body }: Ask): Outcome {
   if (!isMember(view, name)) return notFound(name);
   const read = readObject(body);
@@ -19,7 +19,7 @@ export function setMember(view: PdView, name: string, { body }: Ask): Outcome {
   return { commands: [{ kind: 'prioritize', member: name, priority: Math.trunc(priority) }], answer };
 }
 
-/** `DELETE /members/name/{name}`: also of one that is dead, and for good. */
+/** Handles `DELETE /members/name/{name}`. Permanently removes a member, even a dead one. */
 export function removeMemberByName(view: PdView, name: string): Outcome {
   return isMember(view, name) ? remove(name, name) : notFound(name);
 }

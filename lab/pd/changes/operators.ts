@@ -13,7 +13,7 @@ const CREATED = json('The operator is created.');
 const NOT_ADDED = json('[PD:operator:ErrAddOperator]failed to add operator, maybe already have one', 500);
 const NO_STEP = json('no operator step is built', 500);
 
-/** PD's complaint about a body, or what is to be started for it. */
+/** PD's error response for a request body, or the operator to start. */
 type Reading = Answer | HandWish;
 
 const READERS: Readonly<Record<string, (view: PdView, asked: JsonObject) => Reading>> = {
@@ -33,7 +33,10 @@ const READERS: Readonly<Record<string, (view: PdView, asked: JsonObject) => Read
   'scatter-regions': (_, asked) => readScatterAll(asked),
 };
 
-/** `POST /operators`. "Created" means that its first step was told to the region's leader, not that it is done. */
+/**
+ * Handles `POST /operators`. "Created" means that the first step was sent to the region's leader, not that the operator
+ * has finished.
+ */
 export function addOperator(view: PdView, { body }: Ask): Outcome {
   const read = readObject(body);
   if (!read.ok) return read.answer;
@@ -46,7 +49,7 @@ export function addOperator(view: PdView, { body }: Ask): Outcome {
   return { commands: [], operators: [{ kind: 'start', wish: reading }], answer: CREATED, refusedAnswer: NOT_ADDED };
 }
 
-/** `DELETE /operators`: all of them. */
+/** Handles `DELETE /operators`. Cancels all operators. */
 export function removeOperators({ schedule }: PdView): Outcome {
   const operators = schedule.operators.map(({ regionId }): OperatorOrder => ({ kind: 'cancel', regionId }));
   return { commands: [], operators, answer: json('All pending operators are canceled.') };

@@ -6,9 +6,9 @@ import { regionFault, regionOf } from './asked-region.js';
 import type { JsonObject } from './body.js';
 
 /*
- * Operators that change the number of regions, or move all peers of one: PD's checks in PD's order (PD: `handler.go`). What
- * PD would take is refused, as the lab's stores neither split nor merge and such an operator could only run into its
- * timeout.
+ * Response to valid operators that split, merge or scatter regions. Requests first go through PD's checks in PD's order
+ * (`handler.go` in PD). Valid ones are then refused, because the lab's stores cannot split or merge and the operator
+ * would only time out.
  */
 
 export const CANNOT_RUN = json('this stand-in of PD does not split, merge or scatter regions', 501);
@@ -16,7 +16,7 @@ export const CANNOT_RUN = json('this stand-in of PD does not split, merge or sca
 const NOT_ADJACENT = json('[PD:region:ErrRegionNotAdjacent]two regions are not adjacent', 500);
 const POLICIES: readonly string[] = ['SCAN', 'APPROXIMATE', 'USEKEY'];
 
-/** `split-region`: whole fields first, then the region, then what they mean. */
+/** Validates a `split-region` request. Checks the field types, then the region, then the field values. */
 export function readSplit(view: PdView, asked: JsonObject): Answer {
   const { region_id: id, policy, keys = [] } = asked;
   if (typeof id !== 'number') return json('missing region id', 400);
@@ -25,7 +25,7 @@ export function readSplit(view: PdView, asked: JsonObject): Answer {
   return regionFault(view, asked) ?? policyFault(policy, keys) ?? CANNOT_RUN;
 }
 
-/** `merge-region`: both regions must be well and neighbours. */
+/** Validates a `merge-region` request. Both regions must be healthy and adjacent. */
 export function readMerge(view: PdView, { source_region_id: from, target_region_id: into }: JsonObject): Answer {
   if (typeof from !== 'number') return json('missing region id', 400);
   if (typeof into !== 'number') return json('invalid target region id to merge to', 400);
@@ -38,12 +38,12 @@ export function readMerge(view: PdView, { source_region_id: from, target_region_
   return areNeighbours(reports) ? CANNOT_RUN : NOT_ADJACENT;
 }
 
-/** `scatter-region` */
+/** Validates a `scatter-region` request. */
 export function readScatter(view: PdView, asked: JsonObject): Answer {
   return regionFault(view, asked) ?? CANNOT_RUN;
 }
 
-/** `scatter-regions`: PD tells of each region by itself, so none is looked for here. */
+/** Validates a `scatter-regions` request. The regions are not looked up, because PD reports on each one separately. */
 export function readScatterAll({ region_ids: ids }: JsonObject): Answer {
   const areIds = Array.isArray(ids) && ids.every((id) => typeof id === 'number');
   return areIds ? CANNOT_RUN : json('region_ids is invalid', 400);
@@ -60,14 +60,17 @@ function isTexts(value: unknown): value is readonly string[] {
   return Array.isArray(value) && value.every((each) => typeof each === 'string');
 }
 
-/** As many voters as the rule wants, all there with their data. */
+/** Checks that a region has exactly the required voters, with none down or pending. */
 function isWhole({ state }: PdView, { region, downPeers, pendingPeers }: RegionReport): boolean {
   const voters = region.peers.filter(({ role }) => role === 'Voter');
   const complete = voters.length === maxReplicas(state) && region.peers.length === voters.length;
   return complete && downPeers.length === 0 && pendingPeers.length === 0;
 }
 
-/** The last region ends, and the first one begins, with the empty key, which does not make them neighbours. */
+/**
+ * Checks whether two regions are adjacent. The last region ends and the first begins with the empty key, but that does
+ * not make them adjacent.
+ */
 function areNeighbours(reports: readonly RegionReport[]): boolean {
   const [a, b] = reports.map(({ region }) => region);
   if (a === undefined || b === undefined) return false;

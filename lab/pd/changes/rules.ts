@@ -7,10 +7,10 @@ import { type JsonObject, readObject } from './body.js';
 
 const ROLES = ['voter', 'leader', 'follower', 'learner'];
 
-/** This stand-in has the default rule only. PD would take a second one, or this one with another content. */
+/** The simulator supports only the default rule. A real PD would accept a new or modified rule. */
 const CANNOT_WRITE = json('this stand-in of PD keeps the default placement rule only', 501);
 
-/** `POST /config/rule`: PD's complaints about a rule; a good one is not taken. */
+/** Handles `POST /config/rule`. Reproduces PD's validation errors. A valid rule gets a 501. */
 export function setRule(view: PdView, { body }: Ask): Outcome {
   const read = readObject(body);
   if (!read.ok) return read.answer;
@@ -18,7 +18,10 @@ export function setRule(view: PdView, { body }: Ask): Outcome {
   return fault === null ? CANNOT_WRITE : json(`[PD:placement:ErrRuleContent]invalid rule content, ${fault}`, 400);
 }
 
-/** `DELETE /config/rule/{group}/{id}`: a rule that is not there counts as deleted; the last one must stay. */
+/**
+ * Handles `DELETE /config/rule/{group}/{id}`. Deleting a nonexistent rule succeeds, but the last rule cannot be
+ * deleted.
+ */
 export function removeRule({ group, id }: { readonly group: string; readonly id: string }): Answer {
   if (group === DEFAULT_RULE.group && id === DEFAULT_RULE.id) {
     return json('[PD:placement:ErrBuildRuleList]build rule list failed, no rule left', 500);
@@ -26,7 +29,7 @@ export function removeRule({ group, id }: { readonly group: string; readonly id:
   return json('Delete rule successfully.');
 }
 
-/** PD: `RuleManager.AdjustRule`. */
+/** Validates a rule as PD's `RuleManager.AdjustRule` does. */
 function ruleFault(view: PdView, rule: JsonObject): string | null {
   const { group_id: group, id, role, count } = rule;
   if (group === undefined || group === '') return 'group ID should not be empty';

@@ -5,15 +5,16 @@ import type { PdView } from '../view.js';
 import { readObject } from './body.js';
 import { addStore, removeStoreOf } from './schedulers.js';
 
-/** PD: `evict_leader.go`, `balance_leader.go`. */
+/** Maximum batch size (PD: `evict_leader.go`, `balance_leader.go`). */
 const MOST_PER_BATCH = 10;
 
-/** What PD says of evict and grant schedulers whose settings changed, also of those whose settings were so before. */
+/** PD's response to a settings update of an evict or grant scheduler, even if no value changed. */
 const APPLIED = json('The scheduler has been applied to the store.');
 
 /**
- * `POST /scheduler-config/{name}/config`: `store_id` and `batch` of an evict scheduler, `store_id` of a grant scheduler,
- * `batch` of balance-leader, `recovery-duration` in seconds of evict-slow-store. These answers are not recorded; they are those of PD's source.
+ * Handles `POST /scheduler-config/{name}/config`. Supports `store_id` and `batch` for an evict scheduler, `store_id`
+ * for a grant scheduler, `batch` for balance-leader, and `recovery-duration` (in seconds) for evict-slow-store. The
+ * responses come from PD's source code, not from recordings.
  */
 export function configureScheduler(view: PdView, name: string, { body }: Ask): Outcome {
   const entry = runningEntry(view.state.schedulers, name);
@@ -30,7 +31,7 @@ export function configureScheduler(view: PdView, name: string, { body }: Ask): O
   return withBatch === undefined ? APPLIED : replace(view, { ...entry, batch: withBatch }, APPLIED);
 }
 
-/** `DELETE /scheduler-config/{name}/delete/{store}`: like `DELETE /schedulers/{name}-{store}`. */
+/** Handles `DELETE /scheduler-config/{name}/delete/{store}`, which behaves like `DELETE /schedulers/{name}-{store}`. */
 export function removeFromScheduler(view: PdView, name: string, store: string): Outcome {
   if (!isStoreScheduler(name) || runningEntry(view.state.schedulers, name) === undefined) return NOT_FOUND;
   if (!/^\d+$/.test(store)) return json(parseErrorText('ParseUint', store), 400);

@@ -25,7 +25,7 @@ const REMOVED = json('The scheduler is removed.');
 const EXISTED = json('[PD:scheduler:ErrSchedulerExisted]scheduler existed', 500);
 const NOT_FOUND_TEXT = '[PD:scheduler:ErrSchedulerNotFound]scheduler not found';
 
-/** `POST /schedulers`: a second store joins the evict or grant scheduler that is there. */
+/** Handles `POST /schedulers`. If the evict or grant scheduler already exists, the store is added to it. */
 export function addScheduler(view: PdView, { body }: Ask): Outcome {
   const read = readObject(body);
   if (!read.ok) return read.answer;
@@ -41,7 +41,10 @@ export function addScheduler(view: PdView, { body }: Ask): Outcome {
   return withEntries(replacedEntry(view.state.schedulers, entry), CREATED);
 }
 
-/** `DELETE /schedulers/{name}`, or `/{evict-leader-scheduler-<store>}` for one store of it. */
+/**
+ * Handles `DELETE /schedulers/{name}`. A name such as `evict-leader-scheduler-<store>` removes only that store from the
+ * scheduler.
+ */
 export function removeScheduler(view: PdView, name: string): Outcome {
   const ofStore = STORE_SCHEDULERS.find((kind) => new RegExp(`^${kind}-\\d+$`).test(name));
   if (ofStore !== undefined) return removeStoreOf(view, { name: ofStore, storeId: Number(name.split('-').at(-1)) });
@@ -50,7 +53,10 @@ export function removeScheduler(view: PdView, name: string): Outcome {
   return withEntries(withoutEntry(view.state.schedulers, entry), REMOVED, name);
 }
 
-/** `POST /schedulers/{name or all}` with the seconds of a pause; 0 ends it. It is in the leader's memory only. */
+/**
+ * Handles `POST /schedulers/{name or all}`, which pauses for the given number of seconds. A delay of 0 resumes. Pauses
+ * are stored only in the leader's memory.
+ */
 export function pauseScheduler(view: PdView, name: string, { body }: Ask): Outcome {
   const read = readDelay(body);
   if (!read.ok) return read.answer;
@@ -64,7 +70,7 @@ export function pauseScheduler(view: PdView, name: string, { body }: Ask): Outco
   };
 }
 
-/** `POST /checker/{name}`, as for a scheduler. */
+/** Handles `POST /checker/{name}`, which pauses or resumes a checker in the same way as a scheduler. */
 export function pauseChecker(name: string, { body }: Ask): Outcome {
   const read = readDelay(body);
   if (!read.ok) return read.answer;
@@ -80,11 +86,11 @@ export function pauseChecker(name: string, { body }: Ask): Outcome {
 export interface StoreOf {
   readonly name: StoreSchedulerName;
   readonly storeId: number;
-  /** Leaders to move at a time, if that is to change, too. */
+  /** New number of leaders to move per batch. If omitted, the batch size is unchanged. */
   readonly batch?: number | undefined;
 }
 
-/** A store whose leaders are evicted cannot be granted any, and the other way round (PD: `PauseLeaderTransfer`). */
+/** Adds a store to an evict or grant scheduler. A store cannot be in both at once (PD: `PauseLeaderTransfer`). */
 export function addStore({ state }: PdView, { name, storeId, batch }: StoreOf): Outcome {
   const there = runningEntry(state.schedulers, name);
   const storeIds = there?.storeIds ?? [];
@@ -105,7 +111,10 @@ function isPaused({ schedulers }: PdView['state'], storeId: number): boolean {
   return STORE_SCHEDULERS.some((kind) => runningEntry(schedulers, kind)?.storeIds?.includes(storeId) === true);
 }
 
-/** The scheduler goes with its last store. PD answers `null` either way. */
+/**
+ * Removes a store from a scheduler, and removes the scheduler if that was its last store. PD responds with `null` in
+ * both cases.
+ */
 export function removeStoreOf({ state }: PdView, { name, storeId }: StoreOf): Outcome {
   const entry = runningEntry(state.schedulers, name);
   if (entry?.storeIds?.includes(storeId) !== true) return json(null, 404);
@@ -114,13 +123,16 @@ export function removeStoreOf({ state }: PdView, { name, storeId }: StoreOf): Ou
   return withEntries(replacedEntry(state.schedulers, { ...entry, storeIds }), json(null));
 }
 
-/** `resumed` has its pause ended: a scheduler that comes again does not rest. */
+/**
+ * Builds the outcome that saves the scheduler list. Clears any pause of `resumed`, so that the scheduler is not paused
+ * if it is added again.
+ */
 function withEntries(schedulers: readonly SchedulerEntry[], answer: Answer, resumed?: string): Outcome {
   const pauses = resumed === undefined ? [] : [{ name: resumed, seconds: 0 }];
   return { commands: [{ kind: 'schedule', schedulers }], pauses, answer };
 }
 
-/** Default schedulers stay in the configuration, disabled; PD would start them again otherwise. */
+/** Removes a scheduler entry. Default schedulers are disabled instead, because PD would otherwise start them again. */
 function withoutEntry(entries: readonly SchedulerEntry[], gone: SchedulerEntry): SchedulerEntry[] {
   const isDefault = DEFAULT_SCHEDULERS.some(({ type }) => type === gone.type);
   if (isDefault) return replacedEntry(entries, { type: gone.type, disable: true });

@@ -7,11 +7,14 @@ import type { Command } from '../state.js';
 import type { PdView } from '../view.js';
 import { type JsonObject, type Read, readJson, readObject, wrongType } from './body.js';
 
-/** PD's formats of a label (PD: `config.ValidateLabels`). */
+/** Valid formats of label keys and values (PD: `config.ValidateLabels`). */
 const KEY_FORMAT = '^[$]?[A-Za-z0-9]([-A-Za-z0-9_./]*[A-Za-z0-9])?$';
 const VALUE_FORMAT = '^[-A-Za-z0-9_./]*$';
 
-/** `POST /store/{id}/label[?force]`: adds to the labels, or replaces them all. A Tombstone takes labels, too. */
+/**
+ * Handles `POST /store/{id}/label[?force]`. Merges the labels, or replaces all of them with `force`. Tombstone stores
+ * can also be labelled.
+ */
 export function labelStore(view: PdView, id: string, { body, query }: Ask): Outcome {
   return withId(id, () => {
     const read = readLabels(body);
@@ -28,7 +31,7 @@ export function labelStore(view: PdView, id: string, { body, query }: Ask): Outc
   });
 }
 
-/** `DELETE /store/{id}/label`, the key as a JSON string in the body. */
+/** Handles `DELETE /store/{id}/label`. The body is the label key as a JSON string. */
 export function unlabelStore(view: PdView, id: string, { body }: Ask): Outcome {
   return withId(id, () => {
     const read = readJson(body);
@@ -46,7 +49,7 @@ export function unlabelStore(view: PdView, id: string, { body }: Ask): Outcome {
   });
 }
 
-/** `POST /store/{id}/weight`: both weights, 0 or more. */
+/** Handles `POST /store/{id}/weight`. Both weights are required and must be at least 0. */
 export function weighStore(view: PdView, id: string, { body }: Ask): Outcome {
   return withId(id, () => {
     const read = readObject(body);
@@ -64,7 +67,7 @@ export function weighStore(view: PdView, id: string, { body }: Ask): Outcome {
   });
 }
 
-/** `POST /store/{id}/limit`: without a type, both kinds. */
+/** Handles `POST /store/{id}/limit`. If the type is omitted, sets both the add-peer and remove-peer limits. */
 export function limitStore(view: PdView, id: string, { body }: Ask): Outcome {
   return withId(id, () => {
     const read = readLimit(body);
@@ -77,7 +80,7 @@ export function limitStore(view: PdView, id: string, { body }: Ask): Outcome {
   });
 }
 
-/** `POST /stores/limit`: every store that is not Tombstone. */
+/** Handles `POST /stores/limit`, which applies to every store that is not Tombstone. */
 export function limitStores({ state }: PdView, { body }: Ask): Outcome {
   const read = readLimit(body);
   if (!read.ok) return read.answer;

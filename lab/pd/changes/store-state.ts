@@ -6,21 +6,26 @@ import { maxReplicas } from '../settings.js';
 import { type Command, DEFAULT_LIMIT } from '../state.js';
 import type { PdView } from '../view.js';
 
-/** A store that leaves may be emptied as fast as it goes (PD: `storelimit.Unlimited`). */
+/** Remove-peer rate that lets a store being removed drain at full speed (PD: `storelimit.Unlimited`). */
 const UNLIMITED = 100_000_000;
 
 const SET_OFFLINE = json('The store is set as Offline.');
 const STATE_UPDATED = json("The store's state is updated.");
 
-/** How a store is sent away. By force its data counts as lost, whatever remains, and there is no way back. */
+/**
+ * Store removal mode. A forced removal is irreversible and treats the store's data as lost, regardless of what remains.
+ */
 export type Removal = 'orderly' | 'by-force';
 
-/** `DELETE /store/{id}[?force]` */
+/** Handles `DELETE /store/{id}[?force]`. */
 export function removeStore(view: PdView, id: string, removal: Removal): Outcome {
   return withStore(view, id, (store) => leave(view, { store, removal, answer: SET_OFFLINE }));
 }
 
-/** `POST /store/{id}/state?state=Up|Offline`: Up takes a removal back as long as the store is not Tombstone. */
+/**
+ * Handles `POST /store/{id}/state?state=Up|Offline`. Setting Up cancels a removal, unless the store is already
+ * Tombstone.
+ */
 export function setStoreState(view: PdView, id: string, state: string): Outcome {
   return withStore(view, id, (store) => {
     if (state === 'Up') return comeBack(store);
@@ -29,7 +34,7 @@ export function setStoreState(view: PdView, id: string, state: string): Outcome 
   });
 }
 
-/** `DELETE /stores/remove-tombstone`: forgets the stores that are gone for good. */
+/** Handles `DELETE /stores/remove-tombstone`, which deletes the records of Tombstone stores. */
 export function removeTombstones({ state, regions }: PdView): Outcome {
   const gone = Object.values(state.stores).filter((store) => store.state === 'Tombstone');
   const storeIds = gone.map(({ id }) => id).filter((id) => regions.onStore(id).length === 0);
@@ -37,7 +42,7 @@ export function removeTombstones({ state, regions }: PdView): Outcome {
   return storeIds.length === 0 ? answer : { commands: [{ kind: 'forget-stores', storeIds }], answer };
 }
 
-/** What PD does by itself with stores on its round: a new one may serve, one that left and is empty is buried. */
+/** Runs PD's periodic store check. A Preparing store becomes Serving, and an empty Offline store becomes Tombstone. */
 export function storeChecks({ state, regions }: Pick<PdView, 'state' | 'regions'>): Command[] {
   return Object.values(state.stores).flatMap((store): Command[] => {
     const storeId = store.id;
@@ -53,7 +58,10 @@ interface Leaving {
   readonly answer: Answer;
 }
 
-/** PD: `RaftCluster.RemoveStore`. "Up" counts by state, so a dead store counts too. */
+/**
+ * Sets a store Offline (PD: `RaftCluster.RemoveStore`). The count of remaining Up stores uses their state, so it
+ * includes dead stores.
+ */
 function leave(view: PdView, { store, removal, answer }: Leaving): Outcome {
   if (store.state === 'Tombstone') return removed(store);
   if (store.physicallyDestroyed && removal === 'orderly') return destroyed(store);
@@ -70,7 +78,7 @@ function leave(view: PdView, { store, removal, answer }: Leaving): Outcome {
   };
 }
 
-/** PD: `RaftCluster.UpStore`. */
+/** Sets a store back to Up (PD: `RaftCluster.UpStore`). */
 function comeBack(store: StoreMeta): Outcome {
   if (store.state === 'Tombstone') return removed(store);
   if (store.physicallyDestroyed) return destroyed(store);

@@ -23,7 +23,7 @@ import {
 } from '../changes/admin.js';
 import { changeOfCluster, changeOnLeader, ofCluster, onLeader, type Route, V1, V2 } from '../route.js';
 
-/** The cluster as a whole, read only. */
+/** Cluster-wide routes. */
 export const CLUSTER_ROUTES: readonly Route[] = [
   onLeader(`${V1}/cluster`, (view) => cluster(view)),
   onLeader(`${V1}/cluster/status`, (view) => clusterStatus(view)),

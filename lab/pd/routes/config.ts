@@ -25,7 +25,7 @@ import { changeOfCluster, changeOnLeader, ofCluster, onLeader, type Route, V1 } 
 
 const CONFIG = `${V1}/config`;
 
-/** Settings and placement rules. */
+/** Routes for settings and placement rules. */
 export const CONFIG_ROUTES: readonly Route[] = [
   onLeader(`${CONFIG}/schedule`, (view) => scheduleConfig(view)),
   onLeader(`${CONFIG}/replicate`, (view) => replicationConfig(view)),

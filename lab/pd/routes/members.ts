@@ -6,7 +6,7 @@ import { DASHBOARD, ETCD_HEALTHY, ETCD_OK, etcdVersion, ready, status, version }
 import { removeMemberById, removeMemberByName, setMember } from '../changes/members.js';
 import { changeOnLeader, onLeader, own, type Route, V1, V2 } from '../route.js';
 
-/** The members themselves, and what etcd answers on the same port. */
+/** Routes for PD members, and the etcd routes served on the same port. */
 export const MEMBER_ROUTES: readonly Route[] = [
   own(`${V1}/status`, (view) => status(view)),
   own(`${V1}/version`, () => version()),

@@ -12,7 +12,7 @@ import { ofCluster, type Route, V1 } from '../route.js';
 
 const CLASSES = Object.keys(IN_CLASS).join('|');
 
-/** Regions, read only. */
+/** Read-only routes for regions. */
 export const REGION_ROUTES: readonly Route[] = [
   ofCluster(`${V1}/regions`, (view) => regions(view)),
   ofCluster(`${V1}/regions/count`, (view) => regionCount(view)),

@@ -8,7 +8,7 @@ import { configureScheduler, removeFromScheduler } from '../changes/scheduler-co
 import { addScheduler, pauseChecker, pauseScheduler, removeScheduler } from '../changes/schedulers.js';
 import { changeOfCluster, ofCluster, type Route, V1 } from '../route.js';
 
-/** Schedulers, checkers and operators. */
+/** Routes for schedulers, checkers and operators. */
 export const SCHEDULER_ROUTES: readonly Route[] = [
   ofCluster(`${V1}/schedulers`, (view, ask) => schedulers(view, ask.query)),
   changeOfCluster('POST', `${V1}/schedulers`, (view, ask) => addScheduler(view, ask)),

@@ -8,7 +8,7 @@ import { labelStore, limitStore, limitStores, unlabelStore, weighStore } from '.
 import { removeStore, removeTombstones, setStoreState } from '../changes/store-state.js';
 import { changeOfCluster, ofCluster, type Route, V1 } from '../route.js';
 
-/** Stores: reading, and what an operator's hand changes of them. */
+/** Routes for reading stores and changing them manually. */
 export const STORE_ROUTES: readonly Route[] = [
   ofCluster(`${V1}/stores`, (view, ask) => stores(view, ask.query)),
   ofCluster(`${V1}/stores/check`, (view, ask) => storesByState(view, ask.query)),

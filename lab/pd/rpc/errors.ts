@@ -22,7 +22,7 @@ export type ErrorType =
   | 'ALREADY_BOOTSTRAPPED'
   | 'REGION_NOT_FOUND';
 
-/** An error inside an answer whose gRPC status is OK. */
+/** An error reported in the header of a response whose gRPC status is OK. */
 export interface HeaderError {
   readonly type: ErrorType;
   readonly message: string;
@@ -30,13 +30,13 @@ export interface HeaderError {
 
 export const NOT_BOOTSTRAPPED: HeaderError = { type: 'NOT_BOOTSTRAPPED', message: 'cluster is not bootstrapped' };
 
-/** The header of every answer. */
+/** Builds the header that every response includes. */
 export function headerOf(node: PdNode, error?: HeaderError): object {
   const cluster_id = node.view().state.clusterId ?? '0';
   return error === undefined ? { cluster_id } : { cluster_id, error };
 }
 
-/** PD looks at its role first, then at the cluster. */
+/** Rejects the call unless this member is the leader and the cluster ID matches. PD checks them in that order. */
 export function requireLeader(node: PdNode, header: WireHeader | null): void {
   if (!node.view().isLeader) throw new RpcFailure(status.UNAVAILABLE, 'not leader');
   requireCluster(node, header);

@@ -16,11 +16,11 @@ import { UNARY, type Unary } from './unary.js';
 
 export interface RpcOptions {
   readonly node: PdNode;
-  /** Distance of two keep-alives on a heartbeat stream (PD: 60 s). */
+  /** Interval between keep-alives on a heartbeat stream (PD: 60 s). */
   readonly keepAliveMs: number;
 }
 
-/** PD's gRPC side, to be given connections by the shared port. */
+/** PD's gRPC server, which receives its connections from the shared port. */
 export interface RpcServer {
   take(socket: Socket): void;
   close(): void;

@@ -34,7 +34,10 @@ const ALREADY: HeaderError = { type: 'ALREADY_BOOTSTRAPPED', message: 'cluster i
 const CONFLICT = '[PD:etcd:ErrEtcdTxnConflict]etcd transaction failed, conflicted and rolled back';
 const TOMBSTONE: HeaderError = { type: 'STORE_TOMBSTONE', message: 'store is tombstone' };
 
-/** The first store brings the first region: the whole key space, with one peer, on that store. */
+/**
+ * Bootstraps the cluster with its first store and first region. The region covers the whole key space and has one peer,
+ * on that store.
+ */
 export async function bootstrap(node: PdNode, { store, region }: BootstrapRequest): Promise<object> {
   const { state } = node.view();
   if (state.bootstrappedAtNs !== null) return { header: headerOf(node, ALREADY) };
@@ -49,7 +52,7 @@ export async function bootstrap(node: PdNode, { store, region }: BootstrapReques
   return { header: applied === 'done' ? headerOf(node) : headerOf(node, unknown(CONFLICT)) };
 }
 
-/** Registers a store, again at each of its starts. */
+/** Registers a store. A store calls this every time it starts. */
 export async function putStore(node: PdNode, { store }: PutStoreRequest): Promise<object> {
   const { state } = node.view();
   if (store === null || store.id === '0') {
@@ -63,7 +66,10 @@ export async function putStore(node: PdNode, { store }: PutStoreRequest): Promis
   return { header: headerOf(node) };
 }
 
-/** The only thing that keeps a store Up. The answer has the state from before this heartbeat. */
+/**
+ * Handles a store heartbeat, which is the only thing that keeps a store Up. The response contains the state from before
+ * this heartbeat.
+ */
 export function storeHeartbeat(node: PdNode, { stats }: StoreHeartbeatRequest): object {
   if (stats === null) throw new RpcFailure(status.UNKNOWN, 'invalid store heartbeat command, but it has no stats');
   const { state } = node.view();

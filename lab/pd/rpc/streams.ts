@@ -11,7 +11,7 @@ interface TsoRequest {
   readonly count: number;
 }
 
-/** A stream belongs to a store; PD looks again once a minute, with the next heartbeat, whose it is. */
+/** The binding of a stream to a store. PD refreshes it once a minute, on the next heartbeat. */
 interface Binding {
   readonly storeId: number;
   readonly atMs: number;
@@ -20,10 +20,13 @@ interface Binding {
 const NOT_TSO_LEADER = '[PD:tso:ErrGenerateTimestamp]generate timestamp failed, requested pd is not leader of cluster';
 
 /**
- * Region heartbeats of one store (PD: `GrpcServer.RegionHeartbeat`). Success is silent; PD says something only about
- * errors, in keep-alives, and when it wants something done: all orders of a store go out on the stream that was bound to
- * it last. After this member lost the leadership the stream stays open and silent until the next write, which gets an
- * error and then an end with status OK.
+ * Serves one store's region heartbeat stream (PD: `GrpcServer.RegionHeartbeat`).
+ *
+ * Successful heartbeats get no reply. PD sends only errors, keep-alives and scheduling commands. All commands for a
+ * store go to the stream most recently bound to it.
+ *
+ * If this member loses leadership, the stream stays open and idle until the store's next message. That message gets an
+ * error, and the stream then ends with status OK.
  */
 export function regionHeartbeat(
   node: PdNode,
@@ -42,7 +45,8 @@ export function regionHeartbeat(
   onMessages(stream, {
     over: () => clearInterval(keepAlive),
     take: (heartbeat) => {
-      // What was sent before the end arrived: a write now would break the stream, and the store would never hear of it.
+      // Ignore heartbeats that were in flight when the stream ended. Writing now would break the stream, and the store
+      // would never be notified.
       if (stream.writableEnded) return;
       if (!node.view().isLeader || !isBootstrapped(node)) {
         refuse(NOT_BOOTSTRAPPED);
@@ -63,7 +67,7 @@ export function regionHeartbeat(
   });
 }
 
-/** Timestamps on request (PD: `GrpcServer.Tso`), answered in the order in which they were asked for. */
+/** Serves timestamp requests in the order in which they arrive (PD: `GrpcServer.Tso`). */
 export function tso(node: PdNode, stream: ServerDuplexStream<TsoRequest, object>): void {
   let queue = Promise.resolve();
   const answer = async ({ header, count }: TsoRequest) => {
@@ -109,7 +113,7 @@ function requireStore(node: PdNode, { leader }: WireRegionHeartbeat): void {
   throw new RpcFailure(status.UNKNOWN, `invalid store ID ${storeId}, not found`);
 }
 
-/** PD's complaint about a heartbeat, null if it was taken. */
+/** Applies a heartbeat. Returns PD's error message, or `null` if it was accepted. */
 function hear(node: PdNode, heartbeat: WireRegionHeartbeat): string | null {
   const { region } = heartbeat;
   if (region === null || region.id === '0') return 'invalid request region, it has no id';

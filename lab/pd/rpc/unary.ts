@@ -6,7 +6,7 @@ import { headerOf, isBootstrapped, NOT_BOOTSTRAPPED, RpcFailure, requireLeader }
 import { type BootstrapRequest, bootstrap, type PutStoreRequest, putStore, storeHeartbeat } from './stores.js';
 import { hexKey, reportToWire, statsToWire, storeToWire, type WireHeader, type WireStoreStats } from './wire.js';
 
-/** A call with one request and one answer. Throws {@link RpcFailure} for a gRPC status other than OK. */
+/** Handler of a unary call. Throws {@link RpcFailure} for a gRPC status other than OK. */
 export type Unary<Request> = (node: PdNode, request: Request, metadata: Metadata) => Promise<object> | object;
 
 interface WithHeader {
@@ -15,7 +15,7 @@ interface WithHeader {
 
 const ALLOW_FOLLOWER = 'pd-allow-follower-handle';
 
-/** The calls of `pdpb.PD` with one request, by name. AskBatchSplit and ReportBatchSplit are not served. */
+/** The unary calls of `pdpb.PD`, by name. AskBatchSplit and ReportBatchSplit are not implemented. */
 export const UNARY = {
   GetMembers: (node) => getMembers(node),
 
@@ -72,7 +72,7 @@ export const UNARY = {
   ),
 } satisfies Record<string, Unary<never>>;
 
-/** Answered by every member, with any cluster id, and without asking the group. */
+/** Handles GetMembers. Any member serves it from local state, regardless of the request's cluster ID. */
 function getMembers(node: PdNode): object {
   if (node.stage === 'starting') {
     const error = { type: 'UNKNOWN', message: '[PD:server:ErrServerNotStarted]server not started' };
@@ -104,7 +104,7 @@ function onCluster<Request extends WithHeader>(answer: Unary<Request>): Unary<Re
   );
 }
 
-/** Region reads, which a follower serves from its own cache when the caller allows it. */
+/** Wraps a region read, which a follower serves from its own cache if the caller allows it. */
 function onRegions<Request extends WithHeader>(answer: Unary<Request>): Unary<Request> {
   return (node, request, metadata) => {
     const allowed = metadata.get(ALLOW_FOLLOWER).length > 0;

@@ -2,8 +2,8 @@ import type { NodeState, Peer, PeerRole, Region, RegionReport, StoreMeta, StoreS
 import type { Order } from '../schedule/order.js';
 
 /**
- * Messages of `pdpb.proto` as proto-loader gives them with `keepCase` and `longs: String`: 64-bit numbers are text, absent
- * messages are null, keys are buffers.
+ * Messages of `pdpb.proto` as decoded by proto-loader with `keepCase` and `longs: String`. 64-bit numbers are strings,
+ * missing messages are `null`, and keys are buffers.
  */
 export interface WirePeer {
   readonly id: string;
@@ -118,7 +118,10 @@ export function statsFromWire(stats: WireStoreStats): StoreStats {
   };
 }
 
-/** protobufjs gives 64-bit keys of a map as their eight bytes, lowest first, whatever `longs` says. No id looks like digits so. */
+/**
+ * Decodes a 64-bit map key. protobufjs returns these as eight little-endian bytes, regardless of `longs`. No ID encoded
+ * that way looks like a string of digits.
+ */
 function idOfMapKey(key: string): string {
   if (/^\d+$/.test(key)) return key;
   return String([...key].reduceRight((id, byte) => id * 256 + byte.charCodeAt(0), 0));
@@ -170,7 +173,7 @@ export function reportFromWire(heartbeat: WireRegionHeartbeat, region: WireRegio
   };
 }
 
-/** `pdpb.Region` and the four fields of `GetRegionResponse` are the same. */
+/** Converts a report to the four fields shared by `pdpb.Region` and `GetRegionResponse`. */
 export function reportToWire({ region, leader, downPeers, pendingPeers }: RegionReport): object {
   return {
     region: {
@@ -186,7 +189,7 @@ export function reportToWire({ region, leader, downPeers, pendingPeers }: Region
   };
 }
 
-/** An order as the fields of `RegionHeartbeatResponse`, without header. */
+/** Converts a scheduling command to the fields of `RegionHeartbeatResponse`, without the header. */
 export function orderToWire({ regionId, epoch, target, command }: Order): object {
   return {
     region_id: regionId,
@@ -207,7 +210,7 @@ function commandToWire(command: Order['command']): object {
   }
 }
 
-/** Keys in the form in which the cache orders them and HTTP shows them. */
+/** Converts a key to upper-case hex, the form that the cache sorts by and the HTTP API returns. */
 export function hexKey(key: Buffer): string {
   return key.toString('hex').toUpperCase();
 }
@@ -220,7 +223,7 @@ function peerToWire({ id, storeId, role }: Peer): object {
   return { id, store_id: storeId, role };
 }
 
-/** Less than one MiB counts as one; 0 is unknown. */
+/** Converts bytes to MiB. Sizes below 1 MiB count as 1, and 0 means unknown. */
 function mebibytes(bytes: number): number {
   return bytes === 0 ? 0 : Math.max(1, Math.floor(bytes / MIB));
 }

@@ -3,10 +3,10 @@ import { kindsOf } from './kind.js';
 import type { Draft } from './operator.js';
 import { isInJointState, type PeerAt, peerOn, type Step } from './step.js';
 
-/** What all drafts name; the rest follows from what is to happen. */
+/** Fields that the caller supplies for every draft. The builder derives the rest from the operation. */
 export type Wish = Pick<Draft, 'desc' | 'kinds' | 'report' | 'priority'>;
 
-/** Moves the leadership to a voter on `to`; any of `candidates`, if there are some, will do as well. */
+/** Builds a leader transfer to the voter on `to`. A transfer to any of `candidates` also counts as success. */
 export function transferLeader(
   wish: Wish,
   { to, candidates = [] }: { readonly to: number; readonly candidates?: readonly number[] },
@@ -19,7 +19,10 @@ export function transferLeader(
   return { ...wish, brief, steps: [{ kind: 'transfer-leader', from, to, candidates }] };
 }
 
-/** Adds a peer; a voter comes as a learner first, so that it never counts before it has its data. */
+/**
+ * Builds a draft that adds a peer. A voter joins as a learner first, so that it does not count towards quorum before it
+ * has its data.
+ */
 export function addPeer(wish: Wish, peer: PeerAt & { readonly role: 'Voter' | 'Learner' }): Draft {
   const { storeId, peerId, role } = peer;
   const steps: Step[] = [{ kind: 'add-learner', storeId, peerId }];
@@ -27,13 +30,15 @@ export function addPeer(wish: Wish, peer: PeerAt & { readonly role: 'Voter' | 'L
   return { ...withRegion(wish), brief: `add peer: store [${storeId}]`, steps };
 }
 
-/** Promotes a learner that is there. */
+/** Builds a draft that promotes an existing learner. */
 export function promotePeer(wish: Wish, { id, storeId }: Peer): Draft {
   const steps: Step[] = [{ kind: 'promote-learner', storeId, peerId: id }];
   return { ...withRegion(wish), brief: `promote peer: store [${storeId}]`, steps };
 }
 
-/** Removes the peer on `from`; the leader moves to `newLeader` before it would be removed. */
+/**
+ * Builds a draft that removes the peer on `from`. If that peer is the leader, leadership first moves to `newLeader`.
+ */
 export function removePeer(
   wish: Wish,
   { from, newLeader }: { readonly from: number; readonly newLeader: number | null },
@@ -51,13 +56,16 @@ export function removePeer(
 export interface Move {
   readonly from: number;
   readonly to: PeerAt;
-  /** Who leads instead of a leader that moves; null if none can. */
+  /** Store that takes over if the moved peer is the leader, or `null` if none can. */
   readonly newLeader: number | null;
-  /** `off`: two plain changes instead of a joint one (PD: `enable-joint-consensus`). */
+  /** `off` uses two simple membership changes instead of a joint one (PD: `enable-joint-consensus`). */
   readonly joint: 'on' | 'off';
 }
 
-/** Replaces the peer on `from` by a new one, or by a learner that is there; null if it leads and has no heir. */
+/**
+ * Builds a draft that replaces the peer on `from` with a new peer or an existing learner. Returns `null` if that peer
+ * is the leader and has no successor.
+ */
 export function movePeer(wish: Wish, { from, to, newLeader, joint }: Move): Draft | null {
   const old = peerOn(wish.report, from);
   const handOver = handOverFrom(wish.report, { from, newLeader });
@@ -80,7 +88,10 @@ export function movePeer(wish: Wish, { from, to, newLeader, joint }: Move): Draf
   };
 }
 
-/** Leaves a joint state that an operator which is gone left behind; a leader that is to be demoted hands over first. */
+/**
+ * Builds a draft that exits a joint state left by an operator that no longer exists. A leader that is being demoted
+ * transfers leadership first.
+ */
 export function leaveJoint(wish: Wish, newLeader: number | null): Draft | null {
   const { report } = wish;
   if (!isInJointState(report)) return null;
@@ -97,7 +108,10 @@ export function leaveJoint(wish: Wish, newLeader: number | null): Draft | null {
   };
 }
 
-/** No step unless the leader sits on `from`; null if it does and has no heir. */
+/**
+ * Returns the step that moves leadership off `from`, or no steps if the leader is elsewhere. Returns `null` if a
+ * transfer is needed but there is no successor.
+ */
 function handOverFrom(
   { leader }: RegionReport,
   { from, newLeader }: { readonly from: number; readonly newLeader: number | null },

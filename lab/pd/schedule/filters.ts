@@ -1,7 +1,10 @@
 import type { StoreLimits } from './limits.js';
 import { isLowOnSpace, type StoreSight, type Survey } from './survey.js';
 
-/** Why a store is no source or no target now, in PD's names; null if it is one (PD: `filter.StoreStateFilter`). */
+/**
+ * Reasons why a store cannot currently be a source or target, using PD's names (PD: `filter.StoreStateFilter`). Filters
+ * return `null` for an eligible store.
+ */
 export type Refusal =
   | 'StoreRemoving'
   | 'StoreDown'
@@ -13,12 +16,12 @@ export type Refusal =
   | 'StoreLimitExceeded'
   | 'StoreLowSpace';
 
-/** May leaders be moved away from the store? */
+/** Checks whether leaders may be moved off the store. */
 export function leaderSourceRefusal({ hearing }: StoreSight): Refusal | null {
   return silenceRefusal(hearing);
 }
 
-/** May the store get a leader? */
+/** Checks whether the store may receive a leader. */
 export function leaderTargetRefusal(store: StoreSight): Refusal | null {
   if (store.meta.state !== 'Up') return 'StoreRemoving';
   if (store.refusesLeaders) return 'StoreRejectLeader';
@@ -30,21 +33,21 @@ export interface PeerQuestion {
   readonly limits: StoreLimits;
 }
 
-/** May a peer be moved away from the store? A dead one may, too. */
+/** Checks whether a peer may be moved off the store. Dead stores are also eligible. */
 export function peerSourceRefusal(store: StoreSight, { survey, limits }: PeerQuestion): Refusal | null {
   if (store.stats?.isBusy === true) return 'StoreBusy';
   if (!limits.hasRoom(store.id, 'remove-peer')) return 'StoreLimitExceeded';
   return hasManySnapshots(store, survey) ? 'StoreSnapshotThrottled' : null;
 }
 
-/** May the store get a peer, apart from what passes by itself? */
+/** Checks whether the store may receive a peer, ignoring temporary conditions. */
 export function lastingTargetRefusal(store: StoreSight, survey: Survey): Refusal | null {
   if (store.meta.state !== 'Up') return 'StoreRemoving';
   if (store.hearing === 'down') return 'StoreDown';
   return isLowOnSpace(store, survey.number('low-space-ratio')) ? 'StoreLowSpace' : null;
 }
 
-/** May the store get a peer right now? */
+/** Checks whether the store may receive a peer right now. */
 export function peerTargetRefusal(store: StoreSight, { survey, limits }: PeerQuestion): Refusal | null {
   const lasting = lastingTargetRefusal(store, survey) ?? silenceRefusal(store.hearing);
   if (lasting !== null) return lasting;

@@ -2,18 +2,18 @@ import type { Peer, RegionReport } from '../model.js';
 import { locationLabels, spread } from './isolation.js';
 import type { Survey } from './survey.js';
 
-/** How a region's peers fit the rule that every region has (PD: `placement.FitRegion`). */
+/** Result of matching a region's peers against the default placement rule (PD: `placement.FitRegion`). */
 export interface Fit {
-  /** Peers that make up the replicas, at most as many as the rule wants. */
+  /** Peers that count as replicas, up to the number that the rule requires. */
   readonly kept: readonly Peer[];
   readonly missing: number;
-  /** Peers that are too many. */
+  /** Extra peers beyond the required number. */
   readonly orphans: readonly Peer[];
 }
 
 /**
- * Chooses the peers to keep: voters before learners, then those whose stores are furthest apart, then healthy ones, then
- * older ones.
+ * Chooses the peers to keep. In order, it prefers voters over learners, better-isolated stores, healthy peers, and
+ * older peers.
  */
 export function fitRegion(survey: Survey, report: RegionReport): Fit {
   const count = Number(survey.replication['max-replicas']);
@@ -40,7 +40,7 @@ function bestOf(survey: Survey, sets: readonly (readonly Peer[])[]): readonly Pe
   return [...sets].sort(better)[0] ?? [];
 }
 
-/** All ways to take `count` of the peers, those of the first peers first. */
+/** Returns all combinations of `count` peers, starting with those that include the earliest peers. */
 function choices(peers: readonly Peer[], count: number): (readonly Peer[])[] {
   if (peers.length <= count) return [peers];
   const [first, ...rest] = peers;
@@ -48,7 +48,7 @@ function choices(peers: readonly Peer[], count: number): (readonly Peer[])[] {
   return [...choices(rest, count - 1).map((others) => [first, ...others]), ...choices(rest, count)];
 }
 
-/** 2 is well, 1 lacks data, 0 is down. */
+/** Scores a peer's health as 2 if healthy, 1 if pending and 0 if down. */
 function health({ downPeers, pendingPeers }: RegionReport, { id }: Peer): number {
   if (downPeers.some(({ peer }) => peer.id === id)) return 0;
   return pendingPeers.some((peer) => peer.id === id) ? 1 : 2;

@@ -5,19 +5,22 @@ import type { Draft } from './operator.js';
 import { heir } from './placement.js';
 import type { Round } from './scheduler.js';
 
-/** What a person asks for with `POST /operators`. */
+/** A manual operator request made with `POST /operators`. */
 export type HandWish =
   | { readonly kind: 'transfer-leader'; readonly regionId: number; readonly to: number }
   | { readonly kind: 'add-peer'; readonly regionId: number; readonly to: number; readonly role: 'Voter' | 'Learner' }
   | { readonly kind: 'remove-peer'; readonly regionId: number; readonly from: number }
   | { readonly kind: 'move-peer'; readonly regionId: number; readonly from: number; readonly to: number };
 
-/** An operator by hand: a new one, or the end of one. */
+/** A manual request to start or cancel an operator. */
 export type OperatorOrder =
   | { readonly kind: 'start'; readonly wish: HandWish }
   | { readonly kind: 'cancel'; readonly regionId: number };
 
-/** The draft for it, null if it cannot be built: no such region, no id, or nobody who could lead instead. */
+/**
+ * Builds the draft for a manual request. Returns `null` if the region is unknown, no peer ID is available, or no other
+ * peer can take over leadership.
+ */
 export function draftByHand(round: Round, wish: HandWish): Draft | null {
   const report = round.survey.scene.regions.get(wish.regionId);
   if (report === undefined) return null;

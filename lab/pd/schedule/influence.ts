@@ -3,7 +3,7 @@ import type { Draft, Operator } from './operator.js';
 import { isFinished, type Step } from './step.js';
 import { knownSize } from './survey.js';
 
-/** What operators that run will still do to a store (PD: `operator.StoreInfluence`). Sizes in MiB. */
+/** Remaining effect of running operators on a store (PD: `operator.StoreInfluence`). Sizes are in MiB. */
 export interface Influence {
   readonly leaders: number;
   readonly sizeMib: number;
@@ -11,7 +11,7 @@ export interface Influence {
 
 const NONE: Influence = { leaders: 0, sizeMib: 0 };
 
-/** The influence of what is still to be done, by store. */
+/** Influence of all unfinished steps, by store. */
 export class Influences {
   readonly #byStore = new Map<number, Influence>();
 
@@ -19,7 +19,7 @@ export class Influences {
     return this.#byStore.get(storeId) ?? NONE;
   }
 
-  /** Takes an operator's open steps into account. */
+  /** Adds the influence of an operator's unfinished steps. */
   addOperator({ steps, currentStep }: Operator, report: RegionReport): void {
     for (const step of steps.slice(currentStep)) if (!isFinished(step, report)) this.#addStep(step, report);
   }

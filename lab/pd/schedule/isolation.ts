@@ -1,9 +1,9 @@
 import type { StoreSight, Survey } from './survey.js';
 
-/** Levels further up weigh so much more each (PD: `replicaBaseScore`). */
+/** Factor by which each label level outweighs the level below it (PD: `replicaBaseScore`). */
 const BASE = 100;
 
-/** The labels that tell places apart, the widest first (PD: `location-labels`). */
+/** Returns the labels that define the topology, broadest first (PD: `location-labels`). */
 export function locationLabels({ replication }: Survey): readonly string[] {
   return String(replication['location-labels'])
     .split(',')
@@ -11,7 +11,10 @@ export function locationLabels({ replication }: Survey): readonly string[] {
     .filter((label) => label !== '');
 }
 
-/** How far `store` is from `others`: the wider the first label that differs, the more (PD: `core.DistinctScore`). */
+/**
+ * Scores how isolated `store` is from `others` (PD: `core.DistinctScore`). The broader the first differing label, the
+ * higher the score.
+ */
 export function distance(labels: readonly string[], store: StoreSight, others: readonly StoreSight[]): number {
   const levels = others
     .filter(({ id }) => id !== store.id)
@@ -20,12 +23,15 @@ export function distance(labels: readonly string[], store: StoreSight, others: r
   return levels.reduce((sum, level) => sum + BASE ** (labels.length - level - 1), 0);
 }
 
-/** How far the stores are from each other. */
+/** Scores how isolated the stores are from each other. */
 export function spread(labels: readonly string[], stores: readonly StoreSight[]): number {
   return stores.reduce((sum, store, index) => sum + distance(labels, store, stores.slice(0, index)), 0);
 }
 
-/** Would `store` share a place of the level that must not be shared (PD: `isolation-level`)? */
+/**
+ * Checks whether `store` would share a location with one of `others` at the required isolation level (PD:
+ * `isolation-level`).
+ */
 export function breaksIsolation(
   store: StoreSight,
   { survey, others }: { readonly survey: Survey; readonly others: readonly StoreSight[] },
@@ -41,7 +47,10 @@ export function breaksIsolation(
   return others.some((other) => other.id !== store.id && place(other) === place(store));
 }
 
-/** -1 for the same place. A label that is not set does not differ. */
+/**
+ * Returns the index of the first label that differs, or -1 for the same location. An unset label does not count as
+ * different.
+ */
 function firstDifference(labels: readonly string[], a: StoreSight, b: StoreSight): number {
   return labels.findIndex((label) => {
     const [left, right] = [labelOf(a, label), labelOf(b, label)];

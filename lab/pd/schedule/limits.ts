@@ -5,12 +5,15 @@ import type { Step } from './step.js';
 
 export type LimitKind = keyof StoreLimit;
 
-/** Cost of a peer of a region of more than 20 MiB, of one up to that, and of an empty one (PD: `storelimit`). */
+/**
+ * Token cost of one peer (PD: `storelimit`). Regions over 20 MiB cost the full amount, smaller ones cost less, and
+ * empty ones are free.
+ */
 const WHOLE = 1_000;
 const SMALL = 200;
 const SMALL_MIB = 20;
 const EMPTY_MIB = 1;
-/** A limit from here on is none (PD: `storelimit.Unlimited`). */
+/** A limit at or above this value means unlimited (PD: `storelimit.Unlimited`). */
 const UNLIMITED = 100_000_000;
 
 interface Bucket {
@@ -25,7 +28,10 @@ export interface LimitsOptions {
   readonly nowMs: () => number;
 }
 
-/** How many peers a store may take and lose per minute: one bucket for each store and direction, full at first. */
+/**
+ * Rate-limits the peers added to and removed from each store per minute. There is one token bucket per store and
+ * direction, initially full.
+ */
 export class StoreLimits {
   readonly #options: LimitsOptions;
   readonly #buckets = new Map<string, Bucket>();
@@ -34,12 +40,15 @@ export class StoreLimits {
     this.#options = options;
   }
 
-  /** Is there room for a whole region? A store without it is no place to move one to or from. */
+  /**
+   * Checks whether the bucket has enough tokens for a full-size region. If not, the store cannot be the source or
+   * target of a move.
+   */
   hasRoom(storeId: number, kind: LimitKind): boolean {
     return this.#hasTokens(storeId, kind, WHOLE);
   }
 
-  /** Charges a draft, all of it or, if one store has too little, nothing. */
+  /** Charges the cost of a draft atomically. If any store has too few tokens, nothing is charged. */
   take({ steps, report }: Draft): boolean {
     const cost = costOf(report.approximateSize);
     const charges = steps.map(limitedBy).filter((charge) => charge !== null);
@@ -58,7 +67,7 @@ export class StoreLimits {
     this.#buckets.set(`${kind}/${storeId}`, { ...bucket, tokens: bucket.tokens - cost });
   }
 
-  /** As it is now. A limit that somebody changed begins with a full bucket. */
+  /** Returns the bucket, refilled up to the current time. Changing a limit resets its bucket to full. */
   #bucket(storeId: number, kind: LimitKind): Bucket {
     const { minuteMs, state } = this.#options;
     const atMs = this.#options.nowMs();
@@ -71,7 +80,7 @@ export class StoreLimits {
   }
 }
 
-/** One whole region, or what comes in a second if that is more. */
+/** Returns the bucket capacity, which is one full-size region or one second of refill, whichever is larger. */
 function capacityOf(perMinute: number): number {
   return Math.max(1, perMinute / 60) * WHOLE;
 }
@@ -81,7 +90,7 @@ function costOf(sizeMib: number): number {
   return sizeMib <= SMALL_MIB ? SMALL : WHOLE;
 }
 
-/** What a step costs of a store's limit, null if nothing. */
+/** Returns the store limit that a step is charged against, or `null` if the step is free. */
 function limitedBy(step: Step): { readonly storeId: number; readonly kind: LimitKind } | null {
   if (step.kind === 'add-learner') return { storeId: step.storeId, kind: 'add-peer' };
   return step.kind === 'remove-peer' ? { storeId: step.storeId, kind: 'remove-peer' } : null;

@@ -2,7 +2,7 @@ import type { LogLine } from '../log.js';
 import type { Operator, Status } from './operator.js';
 import { stepText } from './step-text.js';
 
-/** PD's words for what happens to operators (PD: `operator_controller.go`). */
+/** PD's log messages for operator status changes (PD: `operator_controller.go`). */
 const MESSAGES: Readonly<Record<Status, string>> = {
   CREATED: 'add operator',
   STARTED: 'add operator',
@@ -13,7 +13,7 @@ const MESSAGES: Readonly<Record<Status, string>> = {
   TIMEOUT: 'operator timeout',
 };
 
-/** The line of the log when an operator began or ended. */
+/** Builds the log line for an operator that started or ended. */
 export function operatorLine({ desc, brief, regionId, steps, currentStep, status, reason }: Operator): LogLine {
   return {
     level: 'INFO',

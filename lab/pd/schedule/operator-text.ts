@@ -3,10 +3,13 @@ import { kindNumber } from './kind.js';
 import { type Operator, STATUSES } from './operator.js';
 import { stepText } from './step-text.js';
 
-/** PD's words for the states in `GET /operators/{region}`, where they differ from the names. */
+/** Status names that PD shows in `GET /operators/{region}`, where they differ from the internal names. */
 const STATUS_WORDS: Readonly<Partial<Record<Operator['status'], string>>> = { STARTED: 'RUNNING' };
 
-/** An operator as `GET /operators` lists it. `startedNs` is the start of PD's process, from which Go counts `m=`. */
+/**
+ * Formats an operator as `GET /operators` lists it. `startedNs` is the start time of the PD process, from which Go
+ * counts `m=`.
+ */
 export function operatorText(operator: Operator, startedNs: bigint): string {
   const { desc, brief, kinds, regionId, epoch, createdNs, currentStep, sizeMib, steps, timeoutMs, status } = operator;
   const at = momentText(createdNs, startedNs);
@@ -24,20 +27,20 @@ export function operatorText(operator: Operator, startedNs: bigint): string {
   return `${desc} {${brief}} (${parts.join(', ')})${end}`;
 }
 
-/** As `GET /operators/{region}` shows it, also for a while after its end. */
+/** Formats an operator as `GET /operators/{region}` shows it. That route also shows operators that ended recently. */
 export function statusText(operator: Operator, startedNs: bigint): string {
   const { status } = operator;
   return `status: ${STATUS_WORDS[status] ?? status}, operator: ${operatorText(operator, startedNs)}`;
 }
 
-/** As `GET /operators/records` lists one that ended. */
+/** Formats a finished operator as `GET /operators/records` lists it. */
 export function recordText(operator: Operator, startedNs: bigint): string {
   const endedNs = operator.endedNs ?? operator.createdNs;
   const end = `finishAt:${momentText(endedNs, startedNs)}, duration:${goDuration(endedNs - operator.createdNs)}`;
   return `${operatorText(operator, startedNs)} (${end})`;
 }
 
-/** As `GET /operators?object=1` lists it: kind and status are numbers there. */
+/** Converts an operator to the form used by `GET /operators?object=1`, where kind and status are numbers. */
 export function operatorObject({ desc, brief, regionId, epoch, kinds, timeoutMs, status }: Operator): object {
   return {
     desc,
@@ -50,7 +53,7 @@ export function operatorObject({ desc, brief, regionId, epoch, kinds, timeoutMs,
   };
 }
 
-/** Go's `time.Time.String`, with its monotonic reading. */
+/** Formats a time as Go's `time.Time.String` does, including the monotonic clock reading. */
 function momentText(ns: bigint, startedNs: bigint): string {
   const text = goTime(ns).replace('T', ' ').replace(/Z$/, ' +0000 UTC');
   const since = ns - startedNs;

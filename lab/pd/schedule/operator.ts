@@ -3,26 +3,29 @@ import type { Kind } from './kind.js';
 import { confVerGrowth, isFinished, type Step } from './step.js';
 import { stepTimeoutMs } from './times.js';
 
-/** What a scheduler, a checker or a person wants done with one region. */
+/** A proposed operator for one region, created by a scheduler, a checker or a user. */
 export interface Draft {
-  /** Who wants it, in PD's words: `balance-leader-scheduler`, `admin-move-peer`. */
+  /** PD's name for the origin of the operator, such as `balance-leader-scheduler` or `admin-move-peer`. */
   readonly desc: string;
   readonly brief: string;
   readonly kinds: readonly Kind[];
-  /** As it was when this was decided. */
+  /** The region's state when the draft was created. */
   readonly report: RegionReport;
   readonly steps: readonly Step[];
   readonly priority: Priority;
 }
 
-/** A draft of a higher priority replaces a running operator: people before repair before balance. */
+/**
+ * Operator priority, where `admin` outranks `repair` and `repair` outranks `balance`. A draft with higher priority
+ * replaces a running operator.
+ */
 export type Priority = 'balance' | 'repair' | 'admin';
 
-/** In PD's order, in which its API numbers them. */
+/** Operator statuses, in the order in which PD's API numbers them. */
 export const STATUSES = ['CREATED', 'STARTED', 'SUCCESS', 'CANCEL', 'REPLACE', 'EXPIRED', 'TIMEOUT'] as const;
 export type Status = (typeof STATUSES)[number];
 
-/** The steps of one region on their way (PD: `operator.Operator`). */
+/** A sequence of steps being executed on one region (PD: `operator.Operator`). */
 export interface Operator {
   readonly desc: string;
   readonly brief: string;
@@ -33,17 +36,17 @@ export interface Operator {
   readonly sizeMib: number;
   readonly steps: readonly Step[];
   readonly timeoutMs: readonly number[];
-  /** Steps that are finished. */
+  /** Number of finished steps. */
   readonly currentStep: number;
   readonly createdNs: bigint;
   readonly stepStartedNs: bigint;
   readonly status: Status;
   readonly endedNs: bigint | null;
-  /** Why it was cancelled or replaced. */
+  /** Reason why the operator was cancelled or replaced. */
   readonly reason: string | null;
 }
 
-/** How far an operator is in the order of {@link Priority}. */
+/** Returns the numeric rank of an operator's {@link Priority}. */
 export function rankOf({ priority }: Pick<Draft, 'priority'>): number {
   return ['balance', 'repair', 'admin'].indexOf(priority);
 }
@@ -70,7 +73,10 @@ export function startOperator(draft: Draft, { nowNs, secondMs }: { nowNs: bigint
   };
 }
 
-/** The operator after a look at its region: steps that are done are passed, the last one ends it, so does time. */
+/**
+ * Advances an operator past the steps that the region report shows as finished. The operator ends after its last step,
+ * or when a step times out.
+ */
 export function advance(operator: Operator, report: RegionReport, nowNs: bigint): Operator {
   if (operator.status !== 'STARTED') return operator;
   const done = operator.steps.slice(operator.currentStep).findIndex((step) => !isFinished(step, report));
@@ -83,7 +89,7 @@ export function advance(operator: Operator, report: RegionReport, nowNs: bigint)
   return late ? ended(next, { status: 'TIMEOUT', nowNs }) : next;
 }
 
-/** The operator at its end. */
+/** Returns a copy of the operator marked as ended. */
 export function ended(
   operator: Operator,
   {
@@ -95,14 +101,14 @@ export function ended(
   return { ...operator, status, endedNs: nowNs, reason };
 }
 
-/** The step that is to be done next; undefined behind the last one. */
+/** Returns the next step to execute, or `undefined` if all steps are finished. */
 export function stepOf({ steps, currentStep }: Operator): Step | undefined {
   return steps[currentStep];
 }
 
 /**
- * Did the region change in ways that the operator does not explain? Growth of `conf_ver` beyond the steps up to the
- * present one, or any other `version`, means that somebody else changed it.
+ * Checks whether something other than this operator changed the region. That is the case if `version` changed, or if
+ * `conf_ver` grew by more than the steps up to the current one explain.
  */
 export function isOvertaken(operator: Operator, report: RegionReport): boolean {
   const { confVer, version } = report.region.epoch;

@@ -11,15 +11,15 @@ export interface OperatorsOptions {
   readonly times: ScheduleTimes;
   readonly limits: StoreLimits;
   readonly region: (id: number) => RegionReport | undefined;
-  /** Can the store still take what a step brings? */
+  /** Checks whether a store can still be the target of a step. */
   readonly isAlive: (storeId: number) => boolean;
   readonly nowNs: () => bigint;
   readonly send: (order: Order) => void;
-  /** An operator began or ended. */
+  /** Called when an operator starts or ends. */
   readonly onChange: (operator: Operator) => void;
 }
 
-/** What became of a draft. */
+/** Result of adding a draft. */
 export type Added = 'added' | 'region-gone' | 'region-changed' | 'region-busy' | 'store-limited';
 
 interface Running {
@@ -28,13 +28,14 @@ interface Running {
 }
 
 /**
- * The operators of one leader: at most one per region (PD: `operator.Controller`). A step is told to the region's leader
- * when it is due, again with each heartbeat of the region, and again after a while, until the region shows it.
+ * One PD leader's operators, at most one per region (PD: `operator.Controller`). Each step is sent to the region's
+ * leader when it is due. It is resent on every region heartbeat and after a delay, until the region reports it as
+ * finished.
  */
 export class Operators {
   readonly #options: OperatorsOptions;
   readonly #running = new Map<number, Running>();
-  /** The last operator of each region that ended. */
+  /** Operators that have ended. */
   #records: readonly Operator[] = [];
 
   constructor(options: OperatorsOptions) {
@@ -45,7 +46,7 @@ export class Operators {
     return [...this.#running.values()].map(({ operator }) => operator);
   }
 
-  /** Those that ended not long ago, oldest first. */
+  /** Recently ended operators, oldest first. */
   get records(): readonly Operator[] {
     const { nowNs, times } = this.#options;
     const since = nowNs() - nanos(times.recordMs);
@@ -57,12 +58,12 @@ export class Operators {
     return this.#running.has(regionId);
   }
 
-  /** How many count against the schedule limit of this kind. */
+  /** Returns the number of running operators that count against the schedule limit of this kind. */
   count(kind: Kind): number {
     return this.running.filter(({ kinds }) => countedKind(kinds) === kind).length;
   }
 
-  /** What is still to come of all that runs. */
+  /** Returns the remaining influence of all running operators. */
   influences(): Influences {
     const influences = new Influences();
     for (const operator of this.running) {
@@ -72,7 +73,7 @@ export class Operators {
     return influences;
   }
 
-  /** Starts a draft, in place of one of lower priority, and tells its first step. */
+  /** Starts an operator from a draft, replacing any with lower priority, and sends its first step. */
   add(draft: Draft): Added {
     const refusal = this.#refusal(draft);
     if (refusal !== null) return refusal;
@@ -87,12 +88,12 @@ export class Operators {
     return 'added';
   }
 
-  /** A region reported: its operator goes on, or ends. */
+  /** Handles a region heartbeat by advancing or ending the region's operator. */
   hear(report: RegionReport): void {
     this.#look(report, 'heartbeat');
   }
 
-  /** Tells again what did not show for too long, and ends what took too long or lost its region. */
+  /** Resends overdue steps, and ends operators that have timed out or whose region no longer exists. */
   push(): void {
     for (const [regionId, { operator, sentNs }] of this.#running) {
       const report = this.#options.region(regionId);
@@ -101,7 +102,7 @@ export class Operators {
     }
   }
 
-  /** `false` if the region has none. */
+  /** Cancels a region's operator. Returns `false` if it has none. */
   cancel(regionId: number, reason: string): boolean {
     return this.#end(regionId, { status: 'CANCEL', reason });
   }

@@ -1,18 +1,21 @@
 import type { Peer, RegionReport } from '../model.js';
 import { type PeerAt, peerOn, type Step } from './step.js';
 
-/** What a region's leader is told. An empty list of `changes` leaves the joint state. */
+/** A command sent to a region's leader. An empty `changes` list exits the joint state. */
 export type Command =
   | { readonly kind: 'transfer-leader'; readonly peer: Peer; readonly peers: readonly Peer[] }
   | { readonly kind: 'change-peers'; readonly changes: readonly PeerChange[] };
 
-/** raft-rs' names: `AddNode` also promotes a learner, `AddLearnerNode` also demotes a voter. */
+/**
+ * A membership change, using the names from raft-rs. `AddNode` also promotes a learner, and `AddLearnerNode` also
+ * demotes a voter.
+ */
 export interface PeerChange {
   readonly type: 'AddNode' | 'RemoveNode' | 'AddLearnerNode';
   readonly peer: Peer;
 }
 
-/** A command on its way to the store whose peer leads, with the region as PD knew it. */
+/** A command addressed to the store of the region's leader, with the region epoch known to PD. */
 export interface Order {
   readonly storeId: number;
   readonly regionId: number;
@@ -21,13 +24,13 @@ export interface Order {
   readonly command: Command;
 }
 
-/** The way back to a store. */
+/** A stream for sending commands to a store. */
 export interface OrderStream {
-  /** Nothing happens if the stream is over. */
+  /** Sends a command. Does nothing if the stream has ended. */
   tell(order: Order): void;
 }
 
-/** The order for a step; null while nobody leads the region, or if the step's peers are gone. */
+/** Builds the command for a step. Returns `null` if the region has no leader or the step's peers no longer exist. */
 export function orderFor(step: Step, report: RegionReport): Order | null {
   const { region, leader } = report;
   const command = commandFor(step, report);

@@ -4,16 +4,18 @@ import { breaksIsolation, distance, locationLabels } from './isolation.js';
 import type { Round } from './scheduler.js';
 import { fullness, type StoreSight } from './survey.js';
 
-/** The stores of a region's peers, without those on `except`. */
+/** Returns the stores of a region's peers, excluding the store `except`. */
 export function storesOf(round: Round, report: RegionReport, { except = 0 } = {}): StoreSight[] {
   const ids = report.region.peers.map(({ storeId }) => storeId).filter((storeId) => storeId !== except);
   return ids.map((id) => round.survey.store(id)).filter((store) => store !== undefined);
 }
 
 /**
- * Where a peer of the region should go, null if nowhere: first the best places whatever their state is right now, then
- * the emptiest store among those of them that can take it (PD: `ReplicaStrategy.SelectStoreToAdd`). So a store that is
- * back in a moment is waited for, if only it is a good place.
+ * Selects the store for a new peer of the region, or returns `null` if there is none (PD:
+ * `ReplicaStrategy.SelectStoreToAdd`).
+ *
+ * It first finds the best-isolated stores, ignoring temporary conditions, and then picks the emptiest of them that can
+ * accept a peer now. If the only well-isolated store is briefly unavailable, PD therefore waits for it.
  */
 export function storeToAdd(round: Round, report: RegionReport, { replaces = 0 } = {}): StoreSight | null {
   const { survey, limits } = round;
@@ -34,20 +36,24 @@ export function storeToAdd(round: Round, report: RegionReport, { replaces = 0 } 
 }
 
 /**
- * Who leads instead, once the peer on `from` is gone: the first store with a healthy voter that takes leaders; null if
- * there is none (PD: `Builder.setTargetLeaderIfNotExist`).
+ * Selects the store that takes over leadership when the peer on `from` is removed (PD:
+ * `Builder.setTargetLeaderIfNotExist`). Returns the first store that has a healthy voter and accepts leaders, or `null`
+ * if there is none.
  */
 export function heir(round: Round, report: RegionReport, from: number): number | null {
   return heirs(round, report, from)[0]?.id ?? null;
 }
 
-/** The same for a store that is emptied: whoever leads least, so that not one store gets all (PD: `RuleChecker`). */
+/**
+ * Selects the next leader when a store is being drained. Picks the store with the fewest leaders, so that no single
+ * store receives them all (PD: `RuleChecker`).
+ */
 export function leastLedHeir(round: Round, report: RegionReport, from: number): number | null {
   const count = ({ id, totals }: StoreSight) => totals.leaderCount + round.influences.of(id).leaders;
   return heirs(round, report, from).sort((a, b) => count(a) - count(b))[0]?.id ?? null;
 }
 
-/** By id. */
+/** Returns the stores that could take over leadership, sorted by ID. */
 function heirs(round: Round, report: RegionReport, from: number): StoreSight[] {
   const lacking = [...report.pendingPeers, ...report.downPeers.map(({ peer }) => peer)].map(({ id }) => id);
   const voters = report.region.peers.filter(

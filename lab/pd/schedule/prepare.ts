@@ -1,13 +1,18 @@
 import type { RegionCache } from '../regions.js';
 import { holesIn, reportedShare } from '../regions.js';
 
-/** PD schedules once leaders reported this share of the regions, overall and of each store (PD: `collectFactor`). */
+/**
+ * Fraction of regions, overall and per store, that must have reported before PD starts scheduling (PD:
+ * `collectFactor`).
+ */
 const PREPARED_SHARE = 0.8;
 
 /**
- * Does a leader know enough of its regions to schedule? After `coldStartMs` it must do with what it knows. A part of the
- * key space of which it knows no region at all is no reported one either: so it is at the birth of a lab, whose regions
- * are all there from the start and report one after another.
+ * Checks whether the PD leader knows enough about its regions to schedule. After `coldStartMs`, it schedules
+ * regardless.
+ *
+ * A key range with no known region also counts as unreported. This happens in a new lab, where all regions exist from
+ * the start and report one by one.
  */
 export function knowsEnough(
   regions: RegionCache,

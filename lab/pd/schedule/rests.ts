@@ -1,6 +1,6 @@
 import type { ScheduleTimes } from './times.js';
 
-/** How much longer each rest is than the one before (PD: `scheduleIntervalFactor`). */
+/** Factor by which the backoff interval grows (PD: `scheduleIntervalFactor`). */
 const GROWTH = 1.3;
 
 interface Rest {
@@ -8,7 +8,7 @@ interface Rest {
   readonly untilMs: number;
 }
 
-/** Schedulers that found nothing look less and less often, up to a bound; the first find ends that. */
+/** Exponential backoff, up to a maximum, for schedulers that find no work. Finding work resets the backoff. */
 export class Rests {
   readonly #times: Pick<ScheduleTimes, 'roundMs' | 'longestRestMs'>;
   readonly #rests = new Map<string, Rest>();

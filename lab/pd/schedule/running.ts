@@ -6,20 +6,25 @@ import { evictLeaders } from './schedulers/evict-leaders.js';
 import { GRANT_LEADER, grantLeaders } from './schedulers/grant-leaders.js';
 import type { StoreSight } from './survey.js';
 
-/** Leaders that a scheduler moves at a time, where nobody set it (PD: `EvictLeaderBatchSize`, `BalanceLeaderBatchSize`). */
+/**
+ * Default number of leaders that a scheduler moves per batch (PD: `EvictLeaderBatchSize`, `BalanceLeaderBatchSize`).
+ */
 export const EVICT_BATCH = 3;
 export const BALANCE_BATCH = 4;
 
-/** A scheduler that acts, with the schedule limit that holds for it. */
+/** An active scheduler, with the schedule limit that applies to it. */
 export interface RunningScheduler {
   readonly name: string;
   readonly counts: 'leader' | 'region';
-  /** A scheduler that looks for imbalance rests longer and longer while it finds none. */
+  /** Backoff mode. Balance schedulers back off for as long as they find no imbalance. */
   readonly rests: 'never' | 'when-idle';
   readonly run: Scheduler;
 }
 
-/** The schedulers of the configuration that act here. Those about hot regions, labels, merging and shuffling do not. */
+/**
+ * Returns the configured schedulers that the simulator implements. The hot-region, label, merge and shuffle schedulers
+ * do nothing.
+ */
 export function runningOf(entries: readonly SchedulerEntry[]): readonly RunningScheduler[] {
   return entries
     .map(({ type }) => runningEntry(entries, schedulerName(type)))

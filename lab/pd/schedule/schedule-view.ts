@@ -1,13 +1,13 @@
 import type { Operator } from './operator.js';
 
-/** What the API shows of scheduling. */
+/** The scheduling state exposed by the API. */
 export interface ScheduleView {
-  /** Does the leader know enough of its regions to schedule? */
+  /** True if the PD leader knows enough about its regions to schedule. */
   readonly prepared: boolean;
   readonly operators: readonly Operator[];
-  /** Those that ended not long ago, oldest first. */
+  /** Recently ended operators, oldest first. */
   readonly records: readonly Operator[];
 }
 
-/** A member that does not lead. */
+/** The scheduling state of a member that is not the leader. */
 export const NO_SCHEDULE: ScheduleView = { prepared: false, operators: [], records: [] };

@@ -4,31 +4,31 @@ import type { StoreLimits } from './limits.js';
 import type { Draft } from './operator.js';
 import type { Survey } from './survey.js';
 
-/** One round of a scheduler or a checker: what it sees, and what it may use. */
+/** The inputs and resources available to a scheduler or checker in one round. */
 export interface Round {
   readonly survey: Survey;
-  /** What operators that run, and drafts of this round, will still do. */
+  /** Remaining influence of running operators and of this round's drafts. */
   readonly influences: Influences;
   readonly limits: StoreLimits;
-  /** How many leaders the store had in the round before. */
+  /** Returns the store's leader count from the previous round. */
   readonly leadersBefore: (storeId: number) => number;
-  /** Has the region an operator? */
+  /** Checks whether the region has an operator. */
   readonly isBusy: (regionId: number) => boolean;
-  /** An id for a new peer; null while none is reserved, which is a matter of milliseconds. */
+  /** Returns an ID for a new peer, or `null` during the few milliseconds when none is reserved. */
   readonly peerId: () => number | null;
-  /** In [0, 1). */
+  /** Returns a random number in [0, 1). */
   readonly random: () => number;
 }
 
-/** Decides what one scheduler wants now; empty if nothing. */
+/** Returns the drafts that one scheduler proposes in this round, if any. */
 export type Scheduler = (round: Round) => readonly Draft[];
 
-/** Are all peers of the region there, with their data? Regions that are not are left alone by balancers. */
+/** Checks that the region has no down or pending peers. Balancers skip unhealthy regions. */
 export function isHealthy({ pendingPeers, downPeers }: RegionReport): boolean {
   return pendingPeers.length === 0 && downPeers.length === 0;
 }
 
-/** Regions without operator, in random order, as PD picks them. */
+/** Returns the regions that have no operator, in random order as PD picks them. */
 export function idleRegions({ survey, isBusy, random }: Round): RegionReport[] {
   const idle = survey.reports.filter(({ region, leader }) => leader !== null && !isBusy(region.id));
   return idle
@@ -37,7 +37,7 @@ export function idleRegions({ survey, isBusy, random }: Round): RegionReport[] {
     .map(({ report }) => report);
 }
 
-/** Voters of the region that do not lead, by store. */
+/** Returns the store IDs of the region's voters, excluding the leader. */
 export function followerStores({ region, leader }: RegionReport): number[] {
   const voters = region.peers.filter(({ role }) => role === 'Voter' || role === 'IncomingVoter');
   return voters.map(({ storeId }) => storeId).filter((storeId) => storeId !== leader?.storeId);

@@ -19,20 +19,20 @@ import { type Scene, Survey } from './survey.js';
 import { type ScheduleTimes, scheduleTimes } from './times.js';
 
 export interface SchedulingOptions {
-  /** The cluster as the leader sees it now. */
+  /** Returns the leader's current view of the cluster. */
   readonly scene: () => Scene;
-  /** An id for a new peer; null while none is reserved. */
+  /** Returns an ID for a new peer, or `null` while none is reserved. */
   readonly peerId: () => number | null;
-  /** In [0, 1). */
+  /** Returns a random number in [0, 1). */
   readonly random: () => number;
   readonly send: (order: Order) => void;
-  /** For the group's log; a lost one comes again with the next round. */
+  /** Proposes a command on a best-effort basis. A lost command is proposed again in the next round. */
   readonly suggest: (command: Command) => void;
-  /** An operator began or ended. */
+  /** Called when an operator starts or ends. */
   readonly onChange: (operator: Operator) => void;
 }
 
-/** PD's scheduling in the memory of one leader: checkers and schedulers make operators, heartbeats carry them on. */
+/** One PD leader's in-memory scheduling. Checkers and schedulers create operators, and heartbeats advance them. */
 export class Scheduling implements ScheduleView {
   readonly #options: SchedulingOptions;
   readonly #times: ScheduleTimes;
@@ -43,7 +43,7 @@ export class Scheduling implements ScheduleView {
   readonly #sinceNs: bigint;
   #isPrepared = false;
   #leaders: ReadonlyMap<number, number> = new Map();
-  /** Null once something changed that it does not show. */
+  /** Cached survey, or `null` after a change has invalidated it. */
   #survey: Survey | null = null;
 
   constructor(options: SchedulingOptions) {
@@ -86,7 +86,7 @@ export class Scheduling implements ScheduleView {
     return this.#isPrepared;
   }
 
-  /** A region's heartbeat was taken: its operator goes on; without one the region is checked. */
+  /** Handles an accepted region heartbeat. Advances the region's operator, or runs the checkers if it has none. */
   hear(report: RegionReport): void {
     this.#operators.hear(report);
     if (this.#operators.has(report.region.id)) return;
@@ -94,7 +94,7 @@ export class Scheduling implements ScheduleView {
     if (this.#acts(round.survey)) this.#check(round, report);
   }
 
-  /** One round: what is late is told again, every region is checked, every scheduler asked. */
+  /** Runs one scheduling round, which resends overdue steps, checks every region and runs every scheduler. */
   tick(): void {
     this.#operators.push();
     const survey = this.#lookAround();
@@ -105,13 +105,13 @@ export class Scheduling implements ScheduleView {
     this.#leaders = new Map(survey.stores.map(({ id, totals }) => [id, totals.leaderCount]));
   }
 
-  /** Starts what a person asks for; also while schedulers rest. */
+  /** Starts a manually requested operator, even while schedulers are paused. */
   byHand(wish: HandWish): Added | 'not-built' {
     const draft = draftByHand(this.#round(this.#lookAround()), wish);
     return draft === null ? 'not-built' : this.#operators.add(draft);
   }
 
-  /** `false` if the region has no operator. */
+  /** Cancels a region's operator. Returns `false` if it has none. */
   cancel(regionId: number): boolean {
     return this.#operators.cancel(regionId, 'cancelled by admin');
   }
@@ -150,7 +150,10 @@ export class Scheduling implements ScheduleView {
     return this.#survey;
   }
 
-  /** The last look at the cluster, at most one round old, unless an operator or the group's state changed since. */
+  /**
+   * Returns the cached survey, which is at most one round old. Takes a new one if an operator or the group's state has
+   * changed.
+   */
   #lately(): Survey {
     const { state } = this.#options.scene();
     return this.#survey !== null && this.#survey.scene.state === state ? this.#survey : this.#lookAround();
@@ -177,7 +180,7 @@ export class Scheduling implements ScheduleView {
   }
 }
 
-/** Can the store still take what a step brings? */
+/** Checks whether a store can still be the target of a step. */
 function isAlive(survey: Survey, storeId: number): boolean {
   const store = survey.store(storeId);
   return store !== undefined && store.meta.state !== 'Tombstone' && store.hearing !== 'down';

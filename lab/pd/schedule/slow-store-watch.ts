@@ -7,13 +7,14 @@ import type { ScheduleTimes } from './times.js';
 const TYPE = 'evict-slow-store';
 
 /**
- * Since when a slow store is held, as one leader remembers it. Who is held is in the group's log: the next leader goes on
- * with it, but lets go as soon as the store is well, because it does not know the time (PD: `lastSlowStoreCaptureTS`).
+ * Tracks when a slow store's eviction began, in one leader's memory (PD: `lastSlowStoreCaptureTS`). The evicted store
+ * is recorded in the Raft log, so the next leader continues the eviction. That leader does not know the start time, so
+ * it ends the eviction as soon as the store recovers.
  */
 export class SlowStoreWatch {
   #sinceNs = 0n;
 
-  /** What the group is to agree on; null if it stays as it is. */
+  /** Returns the command that starts or ends an eviction, or `null` if nothing should change. */
   look(survey: Survey, { recoveryMs }: ScheduleTimes): Command | null {
     const entry = runningEntry(survey.scene.state.schedulers, EVICT_SLOW_STORE);
     if (entry === undefined) return null;

@@ -1,6 +1,6 @@
 import type { PeerAt, Step } from './step.js';
 
-/** A step in PD's words. */
+/** Formats a step as PD does. */
 export function stepText(step: Step): string {
   switch (step.kind) {
     case 'transfer-leader':

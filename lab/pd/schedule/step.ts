@@ -1,20 +1,20 @@
 import type { Peer, PeerRole, RegionReport } from '../model.js';
 
-/** A peer by its place. */
+/** Identifies a peer and its store. */
 export interface PeerAt {
   readonly storeId: number;
   readonly peerId: number;
 }
 
-/** Who changes roles in one joint step. */
+/** The peers that change roles in one joint consensus step. */
 interface Joint {
   readonly promote: readonly PeerAt[];
   readonly demote: readonly PeerAt[];
 }
 
-/** One thing that PD asks of a region's leader (PD: `operator.OpStep`). */
+/** A single action that PD requests from a region's leader (PD: `operator.OpStep`). */
 export type Step =
-  /** `candidates`: if there are any, one of these will do as well. */
+  /** A transfer to any of `candidates` also counts as success. */
   | {
       readonly kind: 'transfer-leader';
       readonly from: number;
@@ -27,10 +27,10 @@ export type Step =
   | ({ readonly kind: 'leave-joint' } & Joint)
   | ({ readonly kind: 'remove-peer' } & PeerAt);
 
-/** Everyone whose role changes. */
+/** Returns all peers whose role changes. */
 export const changedIn = ({ promote, demote }: Joint): readonly PeerAt[] => [...promote, ...demote];
 
-/** Does the region look as it should after the step? A peer that still lacks data does not count. */
+/** Checks whether the region report shows the step as finished. A pending peer does not count. */
 export function isFinished(step: Step, report: RegionReport): boolean {
   switch (step.kind) {
     case 'transfer-leader':
@@ -48,7 +48,7 @@ export function isFinished(step: Step, report: RegionReport): boolean {
   }
 }
 
-/** By how much the step, as far as it went, explains that the region's `conf_ver` grew. */
+/** Returns the increase in the region's `conf_ver` that the step's progress so far accounts for. */
 export function confVerGrowth(step: Step, report: RegionReport): number {
   switch (step.kind) {
     case 'transfer-leader':
@@ -66,7 +66,7 @@ export function confVerGrowth(step: Step, report: RegionReport): number {
   }
 }
 
-/** Why the step cannot be done any more in this region, null if it can (PD: `CheckInProgress`). */
+/** Returns the reason why the step can no longer run on this region, or `null` if it can (PD: `CheckInProgress`). */
 export function stepFault(step: Step, report: RegionReport): string | null {
   switch (step.kind) {
     case 'transfer-leader':
@@ -88,7 +88,7 @@ export function stepFault(step: Step, report: RegionReport): string | null {
   }
 }
 
-/** Stores that must be able to take what the step brings. */
+/** Returns the target stores of a step, which must be alive for it to proceed. */
 export function targetsOf(step: Step): readonly number[] {
   switch (step.kind) {
     case 'transfer-leader':

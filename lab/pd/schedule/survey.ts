@@ -7,35 +7,38 @@ import { DEFAULT_WEIGHT } from '../state.js';
 import { type StoreTotals, sum, totalsOf } from '../totals.js';
 import type { PdView } from '../view.js';
 
-/** What scheduling looks at. */
+/** The cluster state that scheduling reads. */
 export type Scene = Pick<PdView, 'nowNs' | 'times' | 'state' | 'heartbeats' | 'regions' | 'pauses'>;
 
-/** A store as a round of scheduling sees it. */
+/** The state of a store during one scheduling round. */
 export interface StoreSight {
   readonly id: number;
   readonly meta: StoreMeta;
-  /** By the age of its last heartbeat alone, also of a store that is Offline. */
+  /** Liveness based only on the age of the last heartbeat, even for an Offline store. */
   readonly hearing: 'heard' | 'disconnected' | 'down';
-  /** Null until its first heartbeat under this leader. */
+  /** `null` until the store's first heartbeat to this leader. */
   readonly stats: StoreStats | null;
   readonly totals: StoreTotals;
-  /** MiB of the regions on it, see {@link knownSize}. */
+  /** Total size of the store's regions in MiB. See {@link knownSize}. */
   readonly sizeMib: number;
   readonly weight: StoreWeight;
-  /** Somebody, or PD itself, keeps leaders away from it. */
+  /** True if leaders are being evicted from the store, either manually or by PD itself. */
   readonly refusesLeaders: boolean;
 }
 
 type Settings = Readonly<Record<string, SettingValue>>;
 
 const GIB = 2 ** 30;
-/** A store with fewer regions is low on space only with less free than this (PD: `initialMinSpace`). */
+/**
+ * A store with fewer regions than this is low on space only if it has no more than `FREE_ENOUGH` bytes free (PD:
+ * `initialMinSpace`).
+ */
 const FEW_REGIONS = 100;
 const FREE_ENOUGH = 8 * GIB;
-/** PD takes a weight of 0 for one millionth. */
+/** PD treats a weight of 0 as one millionth. */
 const LEAST_WEIGHT = 1e-6;
 
-/** One look at the cluster. Everything is computed when it is first asked for, and then kept: a survey serves one round. */
+/** A view of the cluster for one scheduling round. Values are computed lazily and then cached. */
 export class Survey {
   readonly scene: Scene;
   readonly #stores = new Map<number, StoreSight>();
@@ -56,7 +59,7 @@ export class Survey {
     return this.#replication;
   }
 
-  /** Stores that are not Tombstone, by id. */
+  /** All stores that are not Tombstone, sorted by ID. */
   get stores(): readonly StoreSight[] {
     const metas = Object.values(this.scene.state.stores).filter(({ state }) => state !== 'Tombstone');
     return metas.map(({ id }) => this.store(id)).filter((store) => store !== undefined);
@@ -74,7 +77,7 @@ export class Survey {
     return this.scene.regions.all();
   }
 
-  /** A number of section `schedule`; one that holds for a while goes first. */
+  /** Returns a numeric setting from the `schedule` section. A temporary (TTL) value takes precedence. */
   number(name: string): number {
     return Number(lentSetting(this.scene, `schedule.${name}`) ?? this.schedule[name]);
   }
@@ -83,7 +86,7 @@ export class Survey {
     return String(lentSetting(this.scene, `schedule.${name}`) ?? this.schedule[name]) === 'true';
   }
 
-  /** MiB; 0 without regions. */
+  /** Average region size in MiB, or 0 if there are no regions. */
   get averageRegionMib(): number {
     return this.reports.length === 0 ? 0 : sum(this.reports, knownSize) / this.reports.length;
   }
@@ -105,7 +108,10 @@ export class Survey {
   }
 }
 
-/** Stores from which leaders are kept away: by hand, because they are slow, or because they are about to stop. */
+/**
+ * Returns the stores whose leaders are evicted, whether manually, because they are slow, or because they are shutting
+ * down.
+ */
 export function leaderlessStores({ state, heartbeats }: Scene): readonly number[] {
   const evicted = ['evict-leader-scheduler', 'evict-slow-store-scheduler'].flatMap(
     (name) => runningEntry(state.schedulers, name)?.storeIds ?? [],
@@ -115,31 +121,37 @@ export function leaderlessStores({ state, heartbeats }: Scene): readonly number[
   return [...evicted, ...ids.filter((id) => heartbeats.stats(id)?.isStopping === true)];
 }
 
-/** MiB. A region whose size was not told yet counts as an empty one, so that moving it makes a difference. */
+/**
+ * Returns a region's size in MiB. A region with no reported size counts as empty (1 MiB), so that moving it still has
+ * an effect.
+ */
 export function knownSize({ approximateSize }: RegionReport): number {
   return Math.max(1, approximateSize);
 }
 
-/** Leaders by weight; `delta` is added before (PD: `StoreInfo.LeaderScore` by count). */
+/** Divides a leader count by the store's leader weight (PD: `StoreInfo.LeaderScore` with the count policy). */
 export function leaderScore({ weight }: StoreSight, leaders: number): number {
   return leaders / Math.max(weight.leader, LEAST_WEIGHT);
 }
 
-/** How full the store is, with `deltaMib` more on it (PD: `StoreInfo.RegionScore`). */
+/** Returns the store's region score after adding `deltaMib` (PD: `StoreInfo.RegionScore`). */
 export function fullness({ stats, sizeMib, weight }: StoreSight, deltaMib: number): number {
   const { capacity = 0, available = 0 } = stats ?? {};
   const score = regionScore({ capacity, available, regionSize: sizeMib + deltaMib });
   return score / Math.max(weight.region, LEAST_WEIGHT);
 }
 
-/** PD: `StoreInfo.IsLowSpace`. A store that says nothing is none. */
+/**
+ * Checks whether a store is low on space (PD: `StoreInfo.IsLowSpace`). Returns `false` if it has reported no
+ * statistics.
+ */
 export function isLowOnSpace({ stats, totals }: StoreSight, lowSpaceRatio: number): boolean {
   if (stats === null || stats.capacity === 0) return false;
   if (totals.regionCount < FEW_REGIONS && stats.available > FREE_ENOUGH) return false;
   return stats.available / stats.capacity < 1 - lowSpaceRatio;
 }
 
-/** Does the store belong to the cluster for good? */
+/** Checks whether the store is staying in the cluster, as opposed to being removed. */
 export function isStaying({ meta }: StoreSight): boolean {
   return (
     meta.state === 'Up' && (['Preparing', 'Serving'] satisfies NodeState[] as NodeState[]).includes(meta.nodeState)

@@ -1,25 +1,25 @@
 import type { ClusterTimes } from '../../../subjects/tikv/profiles.js';
 import { changedIn, type Step } from './step.js';
 
-/** PD's tick in the profile `real`. What the time table does not name shrinks as the tick does. */
+/** PD's tick in the `real` profile. Timings that a profile does not define scale with its tick. */
 const REAL_TICK_MS = 500;
 
-/** The times of PD's scheduling (PD: `operator_controller.go`, `schedule_controller.go`, `step.go`), in ms. */
+/** PD's scheduling timings in milliseconds (PD: `operator_controller.go`, `schedule_controller.go`, `step.go`). */
 export interface ScheduleTimes {
-  /** Distance of two looks at what is to be done. */
+  /** Interval between scheduling rounds. */
   readonly roundMs: number;
-  /** Longest rest of a scheduler that finds nothing to do. */
+  /** Maximum backoff of a scheduler that finds no work. */
   readonly longestRestMs: number;
-  /** A step that a store should do at once is told again after this time, any other one after {@link repeatSlowMs}. */
+  /** Resend interval for steps that a store should complete immediately. Other steps use {@link repeatSlowMs}. */
   readonly repeatFastMs: number;
   readonly repeatSlowMs: number;
-  /** What became of an operator can be asked for so long. */
+  /** Retention time for the records of ended operators. */
   readonly recordMs: number;
-  /** The minute of the store limits. */
+  /** Length of the "minute" that store limits are measured in. */
   readonly limitMinuteMs: number;
-  /** A store that was slow gets leaders again after this time (PD: `recovery-duration` 1800 s). */
+  /** Time after which a store that was slow can receive leaders again (PD: `recovery-duration`, 1800 s). */
   readonly recoveryMs: number;
-  /** One of PD's seconds. */
+  /** Length of one simulated PD second. */
   readonly secondMs: number;
 }
 
@@ -37,7 +37,10 @@ export function scheduleTimes({ pdTickMs }: Pick<ClusterTimes, 'pdTickMs'>): Sch
   };
 }
 
-/** How long a step may take (PD: `fastStepWaitDuration`, `slowStepWaitDuration`); more for a region over 100 MiB. */
+/**
+ * Returns the timeout of a step (PD: `fastStepWaitDuration`, `slowStepWaitDuration`). Regions over 100 MiB get more
+ * time.
+ */
 export function stepTimeoutMs(step: Step, { sizeMib, secondMs }: { sizeMib: number; secondMs: number }): number {
   const fast = Math.max(60, Math.trunc(0.6 * sizeMib));
   switch (step.kind) {

@@ -1,19 +1,19 @@
 import { oneLine } from '../../domain/text/plain-text.js';
 
-/** One commit of a log of git. */
+/** One commit from a git log. */
 export interface Commit {
   readonly hash: string;
-  /** `null`: the log does not say. */
+  /** The author, or `null` if the log does not include one. */
   readonly by: string | null;
   readonly subject: string;
 }
 
 const MOST_WORDS = 100;
-/** `git log`, in any of its long forms, and `git log --oneline`. */
+/** Patterns for any long format of `git log`, and for `git log --oneline`. */
 const LONG = /^commit ([0-9a-f]{7,64})\b/;
 const SHORT = /^([0-9a-f]{7,64}) (?:\(.*?\) )?(.+)$/;
 
-/** The commits of a log, the oldest first; `null`: it is no log of git. */
+/** Parses a git log into commits, oldest first. Returns `null` if the text is not a git log. */
 export function readCommits(text: string): readonly Commit[] | null {
   const lines = text.split('\n').filter((line) => line.trim() !== '');
   const isLong = LONG.test(lines[0] ?? '');
@@ -35,7 +35,7 @@ function longCommits(lines: readonly string[]): Commit[] {
 function withLine(commit: Commit, line: string): Commit {
   const author = /^Author:\s+(.+?)\s*(?:<.*>)?$/.exec(line)?.[1];
   if (author) return { ...commit, by: oneLine(author, MOST_WORDS) };
-  // The message is indented.
+  // git indents the commit message.
   return commit.subject === '' && line.startsWith('    ') ? { ...commit, subject: oneLine(line, MOST_WORDS) } : commit;
 }
 
@@ -44,10 +44,13 @@ function shortCommit(line: string): Commit[] {
   return hash ? [{ hash, by: null, subject: oneLine(subject, MOST_WORDS) }] : [];
 }
 
-/** Is it the same commit, one of them perhaps cut short? */
+/** Checks whether two hashes refer to the same commit, allowing either to be abbreviated. */
 export const isSame = (a: string, b: string): boolean => a.startsWith(b) || b.startsWith(a);
 
-/** What came after `good`, up to and with `bad`; `null`: the log does not hold both. */
+/**
+ * Returns the commits after `good`, up to and including `bad`. Returns `null` unless the log contains both in that
+ * order.
+ */
 export function between(commits: readonly Commit[], good: string, bad: string): readonly Commit[] | null {
   const from = commits.findIndex(({ hash }) => isSame(hash, good));
   const to = commits.findIndex(({ hash }) => isSame(hash, bad));

@@ -1,22 +1,25 @@
 import type { Result, Run } from './run.js';
 
-/** One result of a test, and the run it is of. */
+/** One test result, with the run that it came from. */
 export interface Told extends Result {
   readonly run: Run;
 }
 
-/** What became of one test over many runs. */
+/** Classification of one test's results over many runs. */
 export type Course =
   | { readonly kind: 'passing' }
-  /** Both on one commit, or now and again. */
+  /** The test both passed and failed on one commit, or fails intermittently. */
   | { readonly kind: 'flaky'; readonly failed: readonly Told[]; readonly why: string }
-  /** Its last runs failed. `good`: the last that passed before; `null`: none did. */
+  /** The test's most recent runs failed. `good` is the last pass before them, or `null` if there was none. */
   | { readonly kind: 'broken' | 'once'; readonly failed: readonly Told[]; readonly good: Told | null };
 
-/** What a flaky test does by chance as often as this says nothing new. */
+/**
+ * Probability threshold. A failure streak at least this likely, given the test's flake rate, is attributed to
+ * flakiness.
+ */
 const BY_CHANCE = 0.05;
 
-/** Judges the results of one test, the oldest first. */
+/** Classifies the results of one test, which must be ordered oldest first. */
 export function courseOf(told: readonly Told[]): Course {
   const lastGood = told.findLastIndex(({ outcome }) => outcome !== 'failed');
   const before = told.slice(0, lastGood + 1);
@@ -34,7 +37,10 @@ export function courseOf(told: readonly Told[]): Course {
 
 const BOTH = 'it passed and failed on the same commit';
 
-/** `null`: nothing shows that it is. One failure between two passes may have been a mistake that was mended. */
+/**
+ * Returns the reason why a test counts as flaky, or `null` if there is no evidence. A single failure between two passes
+ * may have been a real bug that was fixed.
+ */
 function whyFlaky(told: readonly Told[]): string | null {
   if (told.some(({ outcome }) => outcome === 'flaky')) return 'it failed and passed within one run';
   const isMended = (each: Told, at: number) => each.outcome === 'failed' && told[at + 1]?.outcome === 'passed';

@@ -13,7 +13,7 @@ import { readWorkflowRuns } from './workflow-runs.js';
 
 type Kind = Group['course']['kind'];
 
-/** Says of many runs of tests what is broken, what is flaky, and since which commit. */
+/** Analyses many test runs and reports which tests are broken or flaky, and since which commit. */
 export function examineRuns(material: readonly Material[]): AgentReport {
   const read = readAll(material);
   const histories = historiesOf(read.runs, read.commits);
@@ -68,7 +68,7 @@ function readOne(one: Material): Read {
 const RANKS: readonly Kind[] = ['broken', 'once', 'flaky'];
 const rank = ({ course }: Group): number => RANKS.indexOf(course.kind);
 
-/** What began to fail at once with the same words has one cause. */
+/** Groups tests that started failing in the same run with the same message, since they likely share a cause. */
 function grouped(histories: ReadonlyMap<string, readonly Told[]>): Group[] {
   const groups = new Map<string, Group>();
   for (const [test, told] of histories) {

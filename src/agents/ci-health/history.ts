@@ -5,7 +5,10 @@ import type { ReadLog } from './log.js';
 import { BUILD } from './log.js';
 import type { Run } from './run.js';
 
-/** The results of each test over all runs, the oldest first. On several branches each has a history of its own. */
+/**
+ * Returns each test's results across all runs, oldest first. If the runs span several branches, each branch gets its
+ * own history.
+ */
 export function historiesOf(runs: readonly Run[], commits: readonly Commit[]): ReadonlyMap<string, readonly Told[]> {
   const branches = new Set(runs.map(({ branch }) => branch));
   const histories = new Map<string, Told[]>();
@@ -19,7 +22,7 @@ export function historiesOf(runs: readonly Run[], commits: readonly Commit[]): R
   return histories;
 }
 
-/** By time, else by the order of the commits, else as people number their files: whichever is known of all. */
+/** Sorts runs by the first key that is known for all of them: time, commit order, or file name in natural order. */
 function inOrder(runs: readonly Run[], commits: readonly Commit[]): readonly Run[] {
   const byTime = runs.map(({ at }) => at);
   if (!byTime.includes(null)) return sorted(runs, byTime as number[]);
@@ -38,7 +41,10 @@ const sorted = (runs: readonly Run[], keys: readonly number[]): readonly Run[] =
     .sort((a, b) => a.key - b.key || NATURAL.compare(a.run.name, b.run.name))
     .map(({ run }) => run);
 
-/** Most logs name only what failed: in a log of tests, a test that other logs know passed. */
+/**
+ * Adds implicit passes, because most logs list only failures. If a log shows that tests ran, any test known only from
+ * other logs counts as passed.
+ */
 function withSilentPasses(runs: readonly Run[]): readonly Run[] {
   const logs = runs.filter(isLog);
   const known = new Set(logs.flatMap(({ results }) => [...results.keys()]));

@@ -4,22 +4,25 @@ import type { Material } from '../material.js';
 import { timeOf } from '../series/dates.js';
 import { hashIn, type Result, type Run, record } from './run.js';
 
-/** `cut`: the file ends in the middle. */
+/** A parsed JUnit report. `isCut` is true if the file is truncated. */
 export type ReadJunit = Run & { readonly isCut: boolean };
 
 const MOST_WORDS = 200;
-/** What a test case holds when it did not simply pass, over all dialects; later ones weigh no more than earlier ones. */
+/**
+ * Child elements that mark a test case as other than a plain pass, across all JUnit dialects. A later element never
+ * overrides a failure.
+ */
 const ENDINGS: Readonly<Record<string, Result['outcome'] | 'skipped'>> = {
   failure: 'failed',
   error: 'failed',
   skipped: 'skipped',
   ignored: 'skipped',
   disabled: 'skipped',
-  // Surefire: it passed when it was run again.
+  // Surefire uses these for a test that passed on a rerun.
   flakyfailure: 'flaky',
   flakyerror: 'flaky',
 };
-/** Of `status` and `result`, where a writer has no element for it. */
+/** Values of the `status` and `result` attributes, for tools that do not use a child element. */
 const STATES: Readonly<Record<string, Result['outcome'] | 'skipped'>> = {
   failed: 'failed',
   failure: 'failed',
@@ -30,12 +33,18 @@ const STATES: Readonly<Record<string, Result['outcome'] | 'skipped'>> = {
   notrun: 'skipped',
   suppressed: 'skipped',
 };
-/** Names of properties under which builds write their commit, its author and its branch, without case and signs. */
+/**
+ * Names of the properties in which builds record the commit, author and branch. They are matched in lower case, with
+ * non-letters removed.
+ */
 const COMMIT = /^(?:.*(?:git)?commit(?:sha|id|hash)?|.*gitsha|githubsha|.*revision|buildvcsnumber|sha)$/;
 const AUTHOR = /^.*(?:commit|git)author(?:name)?$|^author$/;
 const BRANCH = /^.*(?:git)?branch(?:name)?$|^githubrefname$|^cicommitrefname$/;
 
-/** Reads JUnit XML of any dialect; `null`: it holds no test case. What is not well-formed is read as far as it goes. */
+/**
+ * Parses JUnit XML in any dialect, reading malformed XML as far as possible. Returns `null` if it contains no test
+ * case.
+ */
 export function readJunit({ name, text }: Material): ReadJunit | null {
   const report = new Report();
   const parser = sax.parser(false, { lowercase: true });
@@ -44,9 +53,9 @@ export function readJunit({ name, text }: Material): ReadJunit | null {
   parser.ontext = (words) => report.say(words);
   parser.oncdata = (words) => report.say(words);
   parser.onclosetag = (tag) => report.close(localOf(tag));
-  // What is not well-formed is skipped.
+  // Skip malformed XML.
   parser.onerror = () => parser.resume();
-  // Builds may write their reports one after the other into one file: what is around them makes it one document.
+  // Builds may concatenate several reports in one file. The wrapper element makes them a single document.
   parser.write('<reports>').write(text);
   const isCut = report.depth > 1;
   parser.close();
@@ -59,7 +68,7 @@ export function readJunit({ name, text }: Material): ReadJunit | null {
   };
 }
 
-/** What was told so far, element by element. */
+/** Accumulates a report as its elements are parsed. */
 class Report {
   readonly results = new Map<string, Result>();
   cases = 0;
@@ -92,7 +101,7 @@ class Report {
     if (this.current?.says === '' && ENDINGS[tag]) this.current = { ...this.current, says: firstLine(this.words) };
   }
 
-  /** Epoch ms of the first suite; `null`: none says when it ran. */
+  /** Start time of the earliest suite in epoch milliseconds, or `null` if no suite has a timestamp. */
   get begin(): number | null {
     const at = Math.min(...this.times.filter((time) => !Number.isNaN(time)));
     return Number.isFinite(at) ? at : null;
@@ -104,7 +113,7 @@ class Report {
 
   private openSuite({ name = '', timestamp }: Attributes): void {
     this.suites.push(name);
-    // Many writers give no time zone; all of them on one machine, so that the order holds whatever it was.
+    // Many tools omit the time zone. The timestamps all come from one machine, so their order is still correct.
     if (timestamp) this.times.push(timeOf(timestamp));
   }
 
@@ -113,7 +122,7 @@ class Report {
     this.cases += 1;
   }
 
-  /** `<property name="commit">9f2c1ab</property>` */
+  /** Handles a value given as element text, as in `<property name="commit">9f2c1ab</property>`. */
   private closeProperty(): void {
     const [last] = [...this.properties].slice(-1);
     if (last?.[1] === '') this.properties.set(last[0], this.words.trim());
@@ -132,7 +141,7 @@ interface Case {
   readonly says: string;
 }
 
-/** Writers repeat the class in the name, or leave it out. */
+/** Builds a test case with its full name. Some tools repeat the class in the name, and others omit it. */
 function caseOf({ classname, class: named, name = '', status, result }: Attributes, suites: readonly string[]): Case {
   const within = classname || named || suites.findLast((suite) => suite !== '') || '';
   const test = within === '' || name.startsWith(within) ? name : `${within}.${name}`;
@@ -140,7 +149,7 @@ function caseOf({ classname, class: named, name = '', status, result }: Attribut
   return { test: oneLine(test, MOST_WORDS), outcome: state, says: '' };
 }
 
-/** A failure outweighs a flake: it did not pass in the end. */
+/** Applies an outcome to a test case. A failure overrides a flake, because the test never passed. */
 function ended(open: Case, outcome: Case['outcome'], says: string): Case {
   if (open.outcome !== 'failed') return { ...open, outcome, says: firstLine(says) };
   return open.says === '' ? { ...open, says: firstLine(says) } : open;

@@ -5,41 +5,46 @@ import { hashIn, type Result, type Run, record } from './run.js';
 
 const MOST_WORDS = 200;
 
-/** How runners write one result, a line each. `says`: why it failed, where the same line tells. */
+/**
+ * Patterns for the one-line results of each test runner. The `says` group captures the failure message, if it is on the
+ * same line.
+ */
 const RESULTS: readonly { readonly line: RegExp; readonly outcome: Result['outcome'] }[] = [
   // go test
   { line: /^\s*--- FAIL: (?<test>\S+) \(/, outcome: 'failed' },
   { line: /^\s*--- PASS: (?<test>\S+) \(/, outcome: 'passed' },
-  // pytest: the summary, then `-v`
+  // pytest: summary lines, then `-v` output
   { line: /^(?:FAILED|ERROR) (?<test>\S+::.+?)(?: - (?<says>.*))?$/, outcome: 'failed' },
   { line: /^(?<test>\S+::.+?) (?:FAILED|ERROR)\b/, outcome: 'failed' },
   { line: /^(?<test>\S+::.+?) (?:PASSED|XPASS)\b/, outcome: 'passed' },
   // cargo test
   { line: /^test (?<test>\S+) \.\.\. FAILED/, outcome: 'failed' },
   { line: /^test (?<test>\S+) \.\.\. ok/, outcome: 'passed' },
-  // TAP, without what it skips or expects to fail
+  // TAP, excluding skipped tests and expected failures
   { line: /^\s*not ok \d+(?: -)? (?!.*# (?:skip|todo))(?<test>.+)$/i, outcome: 'failed' },
   { line: /^\s*ok \d+(?: -)? (?!.*# (?:skip|todo))(?<test>.+)$/i, outcome: 'passed' },
-  // Jest and Vitest; with the suite only in the list of failures
+  // Jest and Vitest, which include the suite name only in the list of failures
   { line: /^\s*● (?!Console)(?<test>.+ › .+)$/, outcome: 'failed' },
   // Maven's summary
   { line: /^\[ERROR\]\s+(?<test>[\w$.]+[.»][\w$]+):\d+ ?(?<says>.*)$/, outcome: 'failed' },
 ];
-/** What a build writes when it ends otherwise than by a test. */
+/** Matches a build error other than a test failure. */
 const BROKE = /^(?:##\[error\]|::error[^:]*::|(?:fatal|error|ERROR):? )(?<says>.+)$/;
-/** It came to its end, whatever that was. */
+/** Matches a runner's summary line, which shows that the tests finished, whether or not they passed. */
 const SUMMARY =
   /^(?:=+ .*\b(?:passed|failed)\b.* in [\d.:]+|(?:ok|FAIL|PASS)\b|test result: |Tests:? |# (?:pass|fail) |1\.\.\d+|\[(?:INFO|ERROR|WARNING)\] Tests run: )/;
-/** Time stamps that services put before each line. */
+/** Matches the timestamp that CI services prefix to each line. */
 const STAMP = /^\d{4}-\d\d-\d\dT[\d:.]+Z /;
 
-/** A log, and whether it shows that tests ran: then those it does not name passed. */
+/**
+ * A parsed log. If `hasTests` is true, tests ran, and those that the log does not mention are assumed to have passed.
+ */
 export type ReadLog = Run & { readonly hasTests: boolean };
 
-/** Under this name stands what failed outside of all tests. */
+/** Test name under which failures outside any test are recorded. */
 export const BUILD = 'the build itself';
 
-/** Reads what a build printed; `null`: nothing in it tells of tests or of an error. */
+/** Parses a build log. Returns `null` if it contains neither test output nor an error. */
 export function readLog({ name, text }: Material): ReadLog | null {
   const lines = stripVTControlCharacters(text).split('\n');
   const stamp = lines.find((line) => STAMP.test(line));
@@ -54,7 +59,7 @@ export function readLog({ name, text }: Material): ReadLog | null {
   }
   if (!hasTests && broke === null) return null;
   const hasFailed = [...results.values()].some(({ outcome }) => outcome === 'failed');
-  // An error beside failed tests is theirs.
+  // If any test failed, attribute the error to the tests rather than the build.
   if (broke !== null && !hasFailed) record(results, BUILD, { outcome: 'failed', says: oneLine(broke, MOST_WORDS) });
   return {
     ...{ name, results, hasTests },
@@ -73,7 +78,7 @@ function resultIn(line: string): (Result & { readonly test: string }) | null {
   return null;
 }
 
-/** As checkouts and variables of builds print it. */
+/** Finds the commit hash in checkout output or build variables. */
 function commitIn(lines: readonly string[]): string | null {
   const told = lines.find((line) =>
     /\b(?:HEAD is now at|Checking out|commit(?:_sha| id)?|GITHUB_SHA|GIT_COMMIT)\b/i.test(line),

@@ -1,25 +1,28 @@
-/** One run of tests, as far as a report of it tells. */
+/** One test run, as described by its report. */
 export interface Run {
-  /** The file that told of it. */
+  /** Name of the report file. */
   readonly name: string;
-  /** Epoch ms; `null`: it says no time. */
+  /** Time in epoch milliseconds, or `null` if the report has none. */
   readonly at: number | null;
   readonly commit: string | null;
   /** Author of the commit. */
   readonly by: string | null;
   readonly branch: string | null;
-  /** By the name of the test. */
+  /** Results keyed by test name. */
   readonly results: ReadonlyMap<string, Result>;
 }
 
-/** `flaky`: it failed and then passed within one run. */
+/** The result of one test. `flaky` means that it failed and then passed within one run. */
 export interface Result {
   readonly outcome: 'passed' | 'failed' | 'flaky';
-  /** First line of why it failed; empty: it did not. */
+  /** First line of the failure message. Empty if the test did not fail. */
   readonly says: string;
 }
 
-/** Of the same test told twice in one run the last one counts; a pass after a failure is a flake. */
+/**
+ * Records a result. If a test appears twice in one run, the last result wins, except that a pass after a failure counts
+ * as flaky.
+ */
 export function record(results: Map<string, Result>, test: string, { outcome, says }: Result): void {
   const before = results.get(test);
   const failedBefore = before !== undefined && before.outcome !== 'passed';
@@ -27,7 +30,10 @@ export function record(results: Map<string, Result>, test: string, { outcome, sa
   else results.set(test, { outcome, says });
 }
 
-/** A hash of git: with a letter, as numbers of builds have none, or whole. */
+/**
+ * Finds a git hash in the text. An abbreviated hash must contain both a letter and a digit, which rules out build
+ * numbers.
+ */
 export const hashIn = (text: string): string | null =>
   /(?<![0-9a-z])(?:[0-9a-f]{40}|(?=[0-9]*[a-f])(?=[a-f]*[0-9])[0-9a-f]{7,39})(?![0-9a-z])/i
     .exec(text)?.[0]

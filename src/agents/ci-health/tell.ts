@@ -3,7 +3,7 @@ import { counted } from '../../domain/render/story.js';
 import { between, type Commit, isSame } from './commits.js';
 import type { Course, Told } from './course.js';
 
-/** Tests that took the same course for the same reason. */
+/** Tests with the same classification and the same cause. */
 export interface Group {
   readonly tests: readonly string[];
   readonly course: Exclude<Course, { kind: 'passing' }>;
@@ -11,7 +11,7 @@ export interface Group {
 
 const MOST_NAMES = 4;
 
-/** What is wrong, with what shows it. */
+/** Builds the finding for a group, including its evidence. */
 export function findingOf({ tests, course }: Group, commits: readonly Commit[]): Finding {
   const [first] = course.failed;
   const about = tests.length === 1 ? (tests[0] ?? '') : `${counted(tests.length, 'test')} that fail alike`;
@@ -59,7 +59,7 @@ function tellCommit(hash: string, by: string | null, commits: readonly Commit[])
   return tellSuspect({ hash, by: known?.by ?? by, subject: known?.subject ?? '' });
 }
 
-/** What to do about it. */
+/** Returns the recommended next step for a group. */
 export function stepFor({ tests, course }: Group, commits: readonly Commit[]): string {
   const what = tests.length === 1 ? tests[0] : `the ${tests.length} tests`;
   const [first] = course.failed;
@@ -72,7 +72,7 @@ export function stepFor({ tests, course }: Group, commits: readonly Commit[]): s
   if (good === since)
     return `look for what changed beside the code (image, service, time): ${what} broke without a commit`;
   const [suspect, ...others] = between(commits, good, since) ?? [];
-  // Without a log nobody knows what else was pushed along.
+  // Without a git log, it is unknown which other commits were pushed at the same time.
   if (!suspect || others.length > 0)
     return `find the commit that broke ${what}: git bisect start ${short(since)} ${short(good)}`;
   return `${suspect.by ? `ask ${suspect.by}` : 'mend it'} or revert ${short(since)}, which broke ${what}`;

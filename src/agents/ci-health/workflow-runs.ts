@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { oneLine } from '../../domain/text/plain-text.js';
 import type { Result, Run } from './run.js';
 
-/** One run of a workflow as GitHub's API and webhooks tell it. */
+/** One workflow run, as reported by GitHub's API and webhooks. */
 const Told = z.object({
   name: z.string().nullish(),
   head_sha: z.string(),
@@ -22,13 +22,16 @@ const Ended = z.object({
   workflow_run: Told,
 });
 
-/** The run that a webhook says has ended, and nothing else of the message; `null`: it tells of none. */
+/**
+ * Extracts the completed run and its repository from a webhook payload, discarding the rest. Returns `null` if the
+ * payload is not a completed run.
+ */
 export function runIn(payload: unknown): { readonly repository: string; readonly run: ToldRun } | null {
   const read = Ended.safeParse(payload);
   return read.success ? { repository: read.data.repository.full_name, run: read.data.workflow_run } : null;
 }
 
-/** The same as `gh run list --json` writes it. */
+/** One workflow run, as printed by `gh run list --json`. */
 const Listed = z
   .object({
     workflowName: z.string().optional(),
@@ -59,7 +62,7 @@ const Some = z.union([
   One.transform((run) => [run]),
 ]);
 
-/** Those that say something of the code; a cancelled or skipped one does not. */
+/** Conclusions that indicate whether the code works. Cancelled and skipped runs do not. */
 const OUTCOMES: Readonly<Record<string, Result['outcome']>> = {
   success: 'passed',
   failure: 'failed',
@@ -67,7 +70,10 @@ const OUTCOMES: Readonly<Record<string, Result['outcome']>> = {
   startup_failure: 'failed',
 };
 
-/** Runs of workflows in the JSON of a file, each with itself as its only test; `null`: it tells of none. */
+/**
+ * Parses workflow runs from a file's JSON, treating each workflow as a single test. Returns `null` if the JSON is in no
+ * known format.
+ */
 export function readWorkflowRuns(json: unknown, file: string): readonly Run[] | null {
   const read = Some.safeParse(json);
   if (!read.success) return null;
@@ -86,7 +92,10 @@ export function readWorkflowRuns(json: unknown, file: string): readonly Run[] | 
   });
 }
 
-/** Nobody runs again what passed: one that passes at the second attempt failed at the first, on the same commit. */
+/**
+ * Converts a conclusion to a result. Passing runs are not rerun, so a pass on a later attempt implies an earlier
+ * failure on the same commit.
+ */
 function resultOf(outcome: Result['outcome'], attempt: number, conclusion: string): Result {
   if (outcome === 'passed' && attempt > 1) return { outcome: 'flaky', says: `it passed at attempt ${attempt}` };
   return { outcome, says: outcome === 'passed' ? '' : `it ended as ${conclusion}` };

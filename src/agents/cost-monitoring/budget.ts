@@ -4,7 +4,7 @@ import type { Series } from '../series/series.js';
 
 const MICROS = 1_000_000;
 
-/** `medic budget --json` */
+/** Output of `medic budget --json`. */
 const Own = z.object({
   kind: z.literal('budget'),
   value: z.object({
@@ -13,7 +13,7 @@ const Own = z.object({
   }),
 });
 
-/** Medic's own spending, and its ceiling for a month; `null`: it is something else. */
+/** Parses Medic's own spending and its monthly ceiling. Returns `null` if the JSON is in another format. */
 export function readOwnSpending(json: unknown): { readonly series: Series; readonly month: number | null } | null {
   const read = Own.safeParse(json);
   if (!read.success) return null;
@@ -23,7 +23,10 @@ export function readOwnSpending(json: unknown): { readonly series: Series; reado
   return { series: { name: 'Medic', points, kind: 'sum' }, month };
 }
 
-/** A file with a line `month: 500`, as `policies/budget.yaml` has it; `null`: it is something else. */
+/**
+ * Parses the monthly budget from a file with a line such as `month: 500`, as in `policies/budget.yaml`. Returns `null`
+ * for any other file.
+ */
 export function readMonth(text: string): number | null {
   if (!/^\s*"?month"?\s*:/m.test(text)) return null;
   try {

@@ -1,28 +1,32 @@
 import { median } from '../series/series.js';
 import { type Costs, weekday } from './days.js';
 
-/** Costs that left what was usual. */
+/** A period in which costs rose above the baseline. */
 export interface Change {
-  /** Index of its first and of its last day. */
+  /** Indexes of the period's first and last day. */
   readonly from: number;
   readonly to: number;
-  /** A day, in the median. */
+  /** Median daily cost at baseline and during the period. */
   readonly usual: number;
   readonly now: number;
 }
 
-/** So much before a day tells what is usual. */
+/** Number of preceding days that form the baseline. */
 const WINDOW = 28;
 const LEAST = 7;
-/** In units of the usual spread, and as a share of what is usual: both have to be passed. */
+/**
+ * Thresholds for a rise, as a multiple of the baseline's spread and as a fraction of the baseline. Both must be
+ * exceeded.
+ */
 const SPREADS = 5;
 const SHARE = 0.3;
-/** Of what a median deviation is to a standard one. */
+/** Factor that converts a median absolute deviation to a standard deviation. */
 const TO_SIGMA = 1.4826;
 
 /**
- * The last time that costs rose above what was usual, if that was within the last four weeks; `null`: they did not. Days of a weekend are
- * compared with others of a weekend. What began stays a change as long as it lasts: its own days say nothing about what is usual.
+ * Returns the most recent rise above the baseline, or `null` if there was none in the last four weeks. Weekend days are
+ * compared with other weekend days. The days of a rise are excluded from the baseline, so it is reported for as long as
+ * it lasts.
  */
 export function riseIn(costs: Costs): Change | null {
   const { days } = costs;

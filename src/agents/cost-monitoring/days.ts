@@ -1,18 +1,18 @@
 import { mean, type Series } from '../series/series.js';
 
 const DAY_MS = 86_400_000;
-/** Older ones say nothing about what is usual now. */
+/** Maximum number of days of history. Older days are irrelevant to the current baseline. */
 const MOST_DAYS = 400;
 
-/** What one thing cost on each day (UTC), without gaps. */
+/** The daily costs (UTC) of one item, with no missing days. */
 export interface Costs {
   readonly name: string;
-  /** First day, epoch ms at midnight. */
+  /** Midnight of the first day, in epoch milliseconds. */
   readonly from: number;
   readonly days: readonly number[];
 }
 
-/** `Series` day by day: what came about is summed, a level counts as its mean. A day without a value cost nothing. */
+/** Aggregates a `Series` by day. Amounts are summed, and levels are averaged. A day with no value costs 0. */
 export function byDay({ name, points, kind }: Series): Costs {
   const days = new Map<number, number[]>();
   for (const { at, value } of points) {
@@ -29,7 +29,7 @@ export function byDay({ name, points, kind }: Series): Costs {
   };
 }
 
-/** All of them together, over all days that any of them has. */
+/** Sums all cost series over their combined date range. */
 export function together(all: readonly Costs[]): Costs {
   const from = Math.min(...all.map((one) => one.from));
   const to = Math.max(...all.map(endOf));
@@ -41,9 +41,9 @@ export function together(all: readonly Costs[]): Costs {
 
 const endOf = ({ from, days }: Costs): number => from + days.length * DAY_MS;
 
-/** `2026-12-24` */
+/** Returns the date of a day index, such as `2026-12-24`. */
 export const dayOf = ({ from }: Costs, index: number): string =>
   new Date(from + index * DAY_MS).toISOString().slice(0, 10);
 
-/** 0 is Sunday. */
+/** Returns the day of the week, where 0 is Sunday. */
 export const weekday = ({ from }: Costs, index: number): number => new Date(from + index * DAY_MS).getUTCDay();

@@ -9,7 +9,7 @@ import { readMonth, readOwnSpending } from './budget.js';
 import { type Change, riseIn } from './change.js';
 import { byDay, type Costs, dayOf, together } from './days.js';
 
-/** Says of costs day by day what rose, what the month will come to, and whether the budget holds that. */
+/** Analyses daily costs and reports what has risen, the forecast for the month, and whether that fits the budget. */
 export function examineCosts(material: readonly Material[]): AgentReport {
   const { series, month: budget, gaps } = readAll(material);
   const costs = series.filter(({ points }) => points.length > 0).map(byDay);
@@ -43,7 +43,7 @@ export function examineCosts(material: readonly Material[]): AgentReport {
   };
 }
 
-/** Before that nobody knows what is usual. */
+/** Minimum number of days needed to establish a baseline. */
 const LEAST_DAYS = 8;
 
 interface Read {
@@ -82,18 +82,18 @@ function tooLittle(costs: readonly Costs[], gaps: readonly string[]): AgentRepor
   return { verdict: 'cannot tell', needs: 'person', summary: `cannot tell: ${why}`, findings: [], plan: [], gaps };
 }
 
-/** A rise that no month would notice is none. */
+/** Checks whether a rise is significant, meaning that it exceeds 1% of the average total daily cost. */
 const isWorthTelling = (change: Change, all: Costs): boolean => extraOf(change) > 0.01 * mean(all.days.slice(-28));
 
 const extraOf = ({ usual, now }: Change): number => now - usual;
 
 interface Forecast {
-  /** `2026-12` */
+  /** The month, such as `2026-12`. */
   readonly month: string;
   readonly spent: number;
-  /** At its end, if each day that is left costs what the last seven did. */
+  /** Projected total for the month, if each remaining day costs the average of the last seven. */
   readonly total: number;
-  /** The day on which so much is spent. */
+  /** Returns the date on which spending reaches `budget`. */
   readonly reached: (budget: number) => string;
 }
 

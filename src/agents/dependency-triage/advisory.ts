@@ -1,37 +1,37 @@
-/** The worst first; `unknown` where nobody says. */
+/** Severity levels, worst first. `unknown` is used if no report gives one. */
 export const SEVERITIES = ['critical', 'high', 'moderate', 'low', 'unknown'] as const;
 export type Severity = (typeof SEVERITIES)[number];
 
-/** One known vulnerability of one package, whoever told of it. */
+/** One known vulnerability of one package, in a form common to all report formats. */
 export interface Advisory {
-  /** `GHSA-...`, `CVE-...`, or what the report has. */
+  /** `GHSA-...`, `CVE-...`, or the report's own ID. */
   readonly id: string;
   readonly title: string;
   readonly severity: Severity;
   readonly package: string;
-  /** `npm`, `PyPI`, `Go`: as OSV names them. */
+  /** Ecosystem name as used by OSV, such as `npm`, `PyPI` or `Go`. */
   readonly ecosystem: string;
-  /** Installed versions that the report names; empty: a lock file has to tell. */
+  /** Installed versions listed in the report. If empty, they must come from a lock file. */
   readonly versions: readonly string[];
-  /** Versions with it, as npm writes ranges; `null`: not told. */
+  /** Affected versions as an npm range, or `null` if not reported. */
   readonly vulnerable: string | null;
-  /** Versions from which on it is mended; empty: none is told. */
+  /** Versions that introduce a fix. Empty if none is reported. */
   readonly fixed: readonly string[];
-  /** Only in development, by the report; `null`: it does not say. */
+  /** True if the report marks the package as a development-only dependency, or `null` if it does not say. */
   readonly isDev: boolean | null;
-  /** From what the service itself needs down to the package; `null`: not told. */
+  /** Dependency path from a direct dependency down to the package, or `null` if not reported. */
   readonly chain: readonly string[] | null;
-  /** What npm would do about it; `null`: it was not asked. */
+  /** npm's suggested fix, or `null` if the report has none. */
   readonly advice: Advice | null;
 }
 
 export type Advice =
   | { readonly kind: 'install'; readonly what: string; readonly isBreaking: boolean }
-  /** A newer version within what is allowed. */
+  /** Update to a newer version within the allowed range. */
   | { readonly kind: 'update' }
   | { readonly kind: 'none' };
 
-/** Words of npm, GitHub and CVSS for the same. */
+/** Normalises the severity names used by npm, GitHub and CVSS. */
 export function severityOf(word: string | null | undefined): Severity {
   const plain = (word ?? '').toLowerCase();
   if (plain === 'medium') return 'moderate';
@@ -39,14 +39,17 @@ export function severityOf(word: string | null | undefined): Severity {
   return SEVERITIES.find((severity) => severity === plain) ?? 'unknown';
 }
 
-/** The bands of CVSS 3 and 4. */
+/** Maps a score to its CVSS 3 and 4 severity band. */
 export function severityOfScore(score: number): Severity {
   if (score >= 9) return 'critical';
   if (score >= 7) return 'high';
   return score >= 4 ? 'moderate' : 'low';
 }
 
-/** Reports name one vulnerability by its page or by its number; GitHub's name is in both. */
+/**
+ * Extracts the GHSA ID, or failing that the CVE ID. Reports identify a vulnerability by URL or by ID, and the GHSA ID
+ * appears in both.
+ */
 export const nameIn = (...words: readonly (string | null | undefined)[]): string | null =>
   /GHSA(?:-[a-z0-9]{4}){3}/i.exec(words.join(' '))?.[0].replace(/^ghsa/i, 'GHSA') ??
   /CVE-\d{4}-\d+/i.exec(words.join(' '))?.[0].toUpperCase() ??

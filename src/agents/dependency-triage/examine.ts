@@ -9,14 +9,14 @@ import { readNpmAudit } from './npm-audit.js';
 import { readOsv } from './osv.js';
 import { readYarnAudit } from './yarn-audit.js';
 
-/** One vulnerable package: how it gets there, and what rids it of that. */
+/** One vulnerable package, with its dependency path and its fix. */
 interface Case extends Ill {
   readonly reach: 'production' | 'development' | 'unknown';
   readonly chain: readonly string[];
   readonly mend: Mend;
 }
 
-/** Says of reports on vulnerable packages which of them matter, what mends them, and in which order. */
+/** Analyses vulnerability reports and determines which packages matter, how to fix them, and in which order. */
 export function examineDependencies(material: readonly Material[]): AgentReport {
   const read = readAll(material);
   const cases = illOf(read.advisories, read.lock)
@@ -54,7 +54,7 @@ function readAll(material: readonly Material[]): Read {
 
 const UNKNOWN = 'neither a report of `npm audit --json` or OSV nor a package-lock.json';
 
-/** By package and installed version. Two reports of one vulnerability are one. */
+/** Groups advisories by package and installed version, merging duplicate reports of one vulnerability. */
 function illOf(advisories: readonly Advisory[], lock: Lock | null): Ill[] {
   const ills = new Map<string, Ill>();
   for (const advisory of advisories)
@@ -76,7 +76,9 @@ const both = (a: Advisory, b: Advisory): Advisory => ({
   ...{ isDev: a.isDev ?? b.isDev, chain: a.chain ?? b.chain, advice: a.advice ?? b.advice },
 });
 
-/** The lock file knows best what is installed; without it the report is believed. */
+/**
+ * Returns the affected installed versions. The lock file is authoritative, and the report is used only as a fallback.
+ */
 function versionsOf(
   { package: name, ecosystem, versions, vulnerable }: Advisory,
   lock: Lock | null,
@@ -108,7 +110,7 @@ const severityOfCase = ({ advisories }: Ill): Severity =>
 
 const REACHES: readonly Case['reach'][] = ['production', 'unknown', 'development'];
 
-/** What runs for others comes first, then the worst, then what costs least to mend. */
+/** Sorts production dependencies first, then by severity, then by the lowest cost to fix. */
 const byUrgency = (a: Case, b: Case): number =>
   REACHES.indexOf(a.reach) - REACHES.indexOf(b.reach) ||
   SEVERITIES.indexOf(severityOfCase(a)) - SEVERITIES.indexOf(severityOfCase(b)) ||
@@ -161,7 +163,7 @@ function findingOf(one: Case): Finding {
   };
 }
 
-/** One step for each command, in the order of what it mends. */
+/** Builds one step per command, in the order of the cases that it fixes. */
 function planOf(cases: readonly Case[]): string[] {
   const steps = new Map<string, string[]>();
   for (const { name, mend } of cases) {

@@ -4,23 +4,23 @@ import * as z from 'zod';
 export interface Installed {
   readonly name: string;
   readonly version: string;
-  /** `node_modules/a/node_modules/b`; of the project itself empty. */
+  /** Install path, such as `node_modules/a/node_modules/b`. Empty for the project itself. */
   readonly path: string;
   readonly isDev: boolean;
-  /** What it needs, with the ranges that it allows. */
+  /** The package's dependencies and their allowed ranges. */
   readonly needs: Readonly<Record<string, string>>;
 }
 
-/** What a lock file of npm says is installed. */
+/** The installed packages according to an npm lock file. */
 export interface Lock {
   readonly packages: readonly Installed[];
-  /** What the project itself needs; `null`: the lock file does not say (version 1). */
+  /** The project's direct dependencies, or `null` if the lock file does not list them (version 1). */
   readonly root: Readonly<Record<string, string>> | null;
 }
 
 const Needs = z.record(z.string(), z.string()).default({});
 
-/** `package-lock.json` and `npm-shrinkwrap.json` since npm 7. */
+/** Format of `package-lock.json` and `npm-shrinkwrap.json` since npm 7. */
 const Newer = z.object({
   lockfileVersion: z.number(),
   packages: z.record(
@@ -55,10 +55,10 @@ const OlderPackage: z.ZodType<OlderPackage> = z.lazy(() =>
   }),
 );
 
-/** The same of npm 5 and 6. */
+/** Lock file format of npm 5 and 6. */
 const Older = z.object({ lockfileVersion: z.literal(1), dependencies: z.record(z.string(), OlderPackage).default({}) });
 
-/** What is installed by a lock file; `null`: it is none of npm. */
+/** Parses the installed packages from a lock file. Returns `null` if it is not an npm lock file. */
 export function readLock(json: unknown): Lock | null {
   const newer = Newer.safeParse(json);
   if (newer.success) return ofNewer(newer.data.packages);
@@ -90,13 +90,16 @@ const ofOlder = (packages: Readonly<Record<string, OlderPackage>>, within: strin
     return [{ name, version, path, isDev: dev, needs }, ...ofOlder(dependencies, `${path}/`)];
   });
 
-/** From what the project itself needs down to the package, by the shortest way; empty: nothing needs it. */
+/**
+ * Returns the shortest dependency path from a direct dependency to the package. Returns an empty list if nothing
+ * depends on it.
+ */
 export function chainTo({ packages, root }: Lock, wanted: Installed): readonly Installed[] {
   const byPath = new Map(packages.map((one) => [one.path, one]));
   const seen = new Set<Installed>();
   const needed = new Set(packages.flatMap(({ needs }) => Object.keys(needs)));
   const direct = packages.filter(({ name, path }) => {
-    // Workspaces are the project, too.
+    // Workspaces count as part of the project.
     if (!path.includes('node_modules/')) return true;
     return root ? Object.hasOwn(root, name) && path === `node_modules/${name}` : !needed.has(name);
   });
@@ -117,7 +120,7 @@ export function chainTo({ packages, root }: Lock, wanted: Installed): readonly I
   return [];
 }
 
-/** Those packages that get it when they ask for its name. */
+/** Returns the packages whose dependency on this name resolves to `wanted`. */
 export function usersOf({ packages }: Lock, wanted: Installed): readonly Installed[] {
   const byPath = new Map(packages.map((one) => [one.path, one]));
   return packages.filter(
@@ -125,7 +128,7 @@ export function usersOf({ packages }: Lock, wanted: Installed): readonly Install
   );
 }
 
-/** Where Node finds a package: in the folder itself, else in those around it. */
+/** Resolves a package as Node does, searching the given folder first and then its ancestors. */
 function neededBy(byPath: ReadonlyMap<string, Installed>, from: string, name: string): Installed | undefined {
   const parts = from.split('/');
   for (let length = parts.length; length >= 0; length -= 1) {

@@ -2,13 +2,13 @@ import semver from 'semver';
 import type { Advice, Advisory } from './advisory.js';
 import type { Installed } from './lock.js';
 
-/** How a package gets rid of its vulnerabilities. */
+/** The fix for a package's vulnerabilities. */
 export type Mend =
-  /** `to`: what mends it, in words; `step`: what to do, a command where npm can do it. */
+  /** `to` describes the fixed version. `step` is the action to take, given as an npm command where possible. */
   | { readonly kind: 'update'; readonly to: string; readonly step: string; readonly isBreaking: boolean }
   | { readonly kind: 'none'; readonly why: string };
 
-/** A package and what is known against it. */
+/** A package and its known vulnerabilities. */
 export interface Ill {
   readonly name: string;
   readonly ecosystem: string;
@@ -16,20 +16,23 @@ export interface Ill {
   readonly advisories: readonly Advisory[];
 }
 
-/** Who holds a package at its version. */
+/** The dependents that constrain a package's version. */
 export interface Holders {
-  /** From what the project itself needs down to it. */
+  /** Dependency path from a direct dependency down to the package. */
   readonly chain: readonly string[];
-  /** By the lock file; `null`: there is none. */
+  /** Constraints from the lock file, or `null` if there is no lock file. */
   readonly lock: {
-    /** Other packages that get it. */
+    /** Other packages that depend on this one. */
     readonly users: readonly Installed[];
-    /** The range of the project itself; `null`: it does not need it, or the lock file does not say. */
+    /**
+     * The range that the project itself requires. `null` if the package is not a direct dependency, or the lock file
+     * does not say.
+     */
     readonly own: string | null;
   } | null;
 }
 
-/** By the versions that mend it and the ranges that its users allow; else by what npm would do. */
+/** Chooses a fix from the fixed versions and the ranges that dependents allow. Falls back to npm's suggestion. */
 export function mendOf(ill: Ill, { chain, lock }: Holders): Mend {
   const { name, ecosystem, version } = ill;
   const advised = ill.advisories.flatMap(({ advice }) => advice ?? []);
@@ -55,7 +58,10 @@ const heldBy = (holding: readonly Installed[], to: string): Mend => ({
   why: `${holding.map(({ name }) => name).join(', ')} does not allow ${to}, which mends it: update that, or set \`overrides\``,
 });
 
-/** The least version without any of its vulnerabilities; `null`: no report tells of one. */
+/**
+ * Returns the lowest version that fixes all of the package's vulnerabilities, or `null` if any of them has no reported
+ * fix.
+ */
 function leastFixed({ version, advisories }: Ill): string | null {
   const needed = advisories.map(({ fixed }) => {
     const newer = fixed.filter((one) => version === null || compare(one, version) > 0);
@@ -64,7 +70,7 @@ function leastFixed({ version, advisories }: Ill): string | null {
   return needed.includes(undefined) ? null : ((needed as string[]).sort(compare).at(-1) ?? null);
 }
 
-/** Versions of other ecosystems count as far as they look like those of npm. */
+/** Compares two versions. Versions from other ecosystems are compared as semver where possible. */
 function compare(a: string, b: string): number {
   const [left, right] = [semver.parse(a) ?? semver.coerce(a), semver.parse(b) ?? semver.coerce(b)];
   return left && right ? semver.compare(left, right) : a.localeCompare(b, 'en', { numeric: true });
@@ -79,7 +85,10 @@ function byAdvice(name: string, advised: readonly Advice[]): Mend {
   return { kind: 'update', to: worst.what, isBreaking: worst.isBreaking, step: npm('install', worst.what) };
 }
 
-/** A command to be copied holds nothing but a name and a version, whatever a report says. */
+/**
+ * Formats an npm command that is safe to copy. If a report supplies anything other than a package name and version,
+ * returns a description instead.
+ */
 const npm = (verb: 'update' | 'install', what: string): string =>
   /^(?:@[\w.~-]+\/)?[\w.~-]+(?:@[\w.+-]+)?$/.test(what)
     ? `npm ${verb} ${what}`
@@ -87,7 +96,7 @@ const npm = (verb: 'update' | 'install', what: string): string =>
 
 const allows = (range: string, version: string): boolean => semver.satisfies(version, range.replace(/^npm:.*@/, ''));
 
-/** Before 1.0 the second number says it. */
+/** Checks whether an upgrade may be breaking. Before 1.0, a minor version change also counts. */
 function isBreaking(from: string | null, to: string): boolean {
   const [old, next] = [semver.coerce(from), semver.coerce(to)];
   if (!old || !next) return true;

@@ -16,7 +16,7 @@ const Via = z.object({
   range: z.string().default('*'),
 });
 
-/** `npm audit --json` since npm 7. */
+/** Output of `npm audit --json` since npm 7. */
 const Report2 = z.object({
   auditReportVersion: z.literal([2, '2']),
   vulnerabilities: z.record(
@@ -24,7 +24,7 @@ const Report2 = z.object({
     z.object({
       name: z.string(),
       severity: z.string(),
-      // A name stands for a package that is only vulnerable by another one, which has an entry of its own.
+      // A string means that the package is vulnerable only through the named dependency, which has its own entry.
       via: z.array(z.union([z.string(), Via])),
       fixAvailable: z
         .union([
@@ -36,7 +36,7 @@ const Report2 = z.object({
   ),
 });
 
-/** The same of npm 6, and of pnpm. */
+/** Audit output of npm 6 and pnpm. */
 const Report1 = z.object({
   actions: z
     .array(
@@ -64,13 +64,16 @@ const Report1 = z.object({
   ),
 });
 
-/** What npm writes instead of a report. */
+/** Output of npm when it fails to produce a report. */
 const Failure = z.object({
   error: z.object({ code: z.string().nullish(), summary: z.string().nullish() }),
   message: z.string().nullish(),
 });
 
-/** The advisories of a report of npm, or why there is none; `null`: it is no such report. */
+/**
+ * Returns the advisories in an npm audit report, or the reason why npm produced none. Returns `null` if the JSON is not
+ * npm audit output.
+ */
 export function readNpmAudit(json: unknown): readonly Advisory[] | { readonly gap: string } | null {
   const newer = Report2.safeParse(json);
   if (newer.success) return Object.values(newer.data.vulnerabilities).flatMap(ofNewer);
@@ -121,7 +124,7 @@ function ofOlder(one: Older['advisories'][string], actions: Older['actions']): A
     ...{ package: one.module_name, ecosystem: 'npm', versions: one.findings.map(({ version }) => version) },
     ...{ vulnerable: one.vulnerable_versions, fixed: startsOf(one.patched_versions) },
     isDev: action?.resolves.every(({ id, dev }) => `${id}` !== `${one.id}` || dev) ?? null,
-    // pnpm begins each path with the project itself.
+    // pnpm starts each path with the project itself.
     chain: path?.filter((part) => part !== '.') ?? null,
     advice: action ? olderAdvice(action) : null,
   };
@@ -132,7 +135,10 @@ function olderAdvice({ action, module, target, isMajor }: Older['actions'][numbe
   return { kind: action === 'update' ? 'update' : 'none' };
 }
 
-/** `>=2.6.9 <3.0.0 || >=3.1.0` to `2.6.9` and `3.1.0`; `<0.0.0` says that there is none. */
+/**
+ * Returns the lower bounds of a range. For example, `>=2.6.9 <3.0.0 || >=3.1.0` gives `2.6.9` and `3.1.0`. `<0.0.0`
+ * means that there is no fix.
+ */
 const startsOf = (range: string): string[] =>
   range
     .split('||')

@@ -14,7 +14,7 @@ const Affected = z.object({
   versions: z.array(z.string()).default([]),
 });
 
-/** One record of OSV, as osv.dev and GitHub's advisory database have it. */
+/** One OSV record, as published by osv.dev and GitHub's advisory database. */
 const Record = z.object({
   id: z.string(),
   withdrawn: z.string().nullish(),
@@ -26,7 +26,7 @@ const Record = z.object({
 });
 type OsvRecord = z.infer<typeof Record>;
 
-/** What `osv-scanner --format json` writes. */
+/** Output of `osv-scanner --format json`. */
 const Scan = z.object({
   results: z
     .array(
@@ -41,7 +41,7 @@ const Scan = z.object({
         ),
       }),
     )
-    // Nothing was found.
+    // `null` means that the scan found nothing.
     .nullable(),
 });
 
@@ -51,7 +51,10 @@ const Records = z.union([
   Record.extend({ affected: z.array(Affected).min(1) }).transform((one) => [one]),
 ]);
 
-/** The advisories of a scan, or of records that a lock file has yet to be compared with; `null`: it is neither. */
+/**
+ * Returns the advisories in a scan, or in raw OSV records that must still be matched against a lock file. Returns
+ * `null` if the JSON is neither.
+ */
 export function readOsv(json: unknown): readonly Advisory[] | null {
   const scan = Scan.safeParse(json);
   if (scan.success) return (scan.data.results ?? []).flatMap(({ packages }) => packages.flatMap(ofPackage));
@@ -109,7 +112,7 @@ function describe(record: OsvRecord, affected: readonly Affected[], scored: Seve
   };
 }
 
-/** As npm writes it: `>=1.0.0 <1.2.3 || 2.0.0`. */
+/** Converts the affected versions to an npm range, such as `>=1.0.0 <1.2.3 || 2.0.0`. */
 function rangeOf(affected: readonly Affected[]): string | null {
   const parts: string[] = [];
   for (const { ranges, versions } of affected) {

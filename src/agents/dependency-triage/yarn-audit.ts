@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { jsonOf } from '../../domain/text/json.js';
 
-/** One line of `yarn audit --json` (yarn 1) that tells of a vulnerability. */
+/** A line of `yarn audit --json` output (yarn 1) that reports a vulnerability. */
 const Line = z.object({
   type: z.literal('auditAdvisory'),
   data: z.object({
@@ -10,7 +10,7 @@ const Line = z.object({
   }),
 });
 
-/** The same as npm 6 writes it; `undefined`: it is no report of yarn. */
+/** Converts a yarn audit report to the npm 6 format. Returns `undefined` if the text is not a yarn report. */
 export function readYarnAudit(text: string): unknown {
   const lines = text.split('\n').filter((line) => line.trim() !== '');
   const told = lines.flatMap((line) => Line.safeParse(jsonOf(line)).data ?? []);

@@ -6,21 +6,21 @@ import { oneLine } from '../../domain/text/plain-text.js';
 import type { Material } from '../material.js';
 import { timeOf } from '../series/dates.js';
 
-/** A deploy, and what has to hold after it. */
+/** A deploy and the objectives that must be met after it. */
 export interface Deploy extends Deployed {
-  /** Epoch ms. */
+  /** Time of the deploy, in epoch milliseconds. */
   readonly at: number;
   readonly revision: string;
-  /** What ran before; `null`: not told. */
+  /** The previous revision, or `null` if not specified. */
   readonly previous: string | null;
-  /** The deploy itself says that it failed. */
+  /** True if the deploy itself reported a failure. */
   readonly hasFailed: boolean;
   readonly objectives: readonly Objective[];
 }
 
 const Name = z.union([z.string(), z.number()]).transform((name) => oneLine(`${name}`, 80));
 
-/** YAML is read as text, as `revision: 1.20` is no number. */
+/** Coerced from a string, because YAML is parsed as text to keep `revision: 1.20` from becoming a number. */
 const Bound = z.coerce.number().optional();
 
 const Objectives = z.array(
@@ -31,7 +31,7 @@ const Objectives = z.array(
     }),
 );
 
-/** Written by people or by a pipeline, in YAML or JSON. */
+/** A deploy description in YAML or JSON, written by hand or by a pipeline. */
 const Written = z.object({
   at: z
     .string()
@@ -44,17 +44,20 @@ const Written = z.object({
   objectives: Objectives.default([]),
 });
 
-/** The webhook `deployment_status` of GitHub. */
+/** GitHub's `deployment_status` webhook. */
 const Status = z.object({
   deployment_status: z.object({ state: z.string(), created_at: z.string() }),
   deployment: z.object({ sha: z.string(), environment: z.string().optional() }),
   repository: z.object({ full_name: z.string() }).optional(),
 });
 
-/** What stands in a file that may tell of a deploy or of objectives, in JSON or YAML; `undefined`: nothing of that kind. */
+/**
+ * Returns the parsed JSON or YAML of a file that may describe a deploy or objectives. Returns `undefined` for any other
+ * file.
+ */
 export const writtenIn = ({ text }: Pick<Material, 'text'>, json: unknown): unknown => json ?? yamlOf(text);
 
-/** `null`: it tells of no deploy. */
+/** Parses a deploy. Returns `null` if the input does not describe one. */
 export function readDeploy(written: unknown): Deploy | null {
   const status = Status.safeParse(written);
   if (status.success) {
@@ -69,11 +72,14 @@ export function readDeploy(written: unknown): Deploy | null {
   return data ? { ...data, previous: data.previous ?? null, hasFailed: false } : null;
 }
 
-/** Objectives that stand in a file of their own; `null`: it holds none. */
+/** Parses objectives from a standalone file. Returns `null` if it contains none. */
 export const readObjectives = (written: unknown): readonly Objective[] | null =>
   z.object({ objectives: Objectives }).safeParse(written).data?.objectives ?? null;
 
-/** What is wrong with something that was meant to tell of a deploy; `null`: it was not. */
+/**
+ * Returns the validation error for input that was meant to describe a deploy. Returns `null` if it is valid or was not
+ * meant to describe one.
+ */
 export function whyNoDeploy(written: unknown): string | null {
   if (!z.object({ revision: z.unknown() }).safeParse(written).data?.revision) return null;
   const [issue] = Written.safeParse(written).error?.issues ?? [];

@@ -10,7 +10,7 @@ import { type Deploy, readDeploy, readObjectives, whyNoDeploy, writtenIn } from 
 import { type Judgement, judge } from './judge.js';
 import { type ReadMeasured, readMeasured } from './measured.js';
 
-/** Says of a deploy whether it is to be kept or rolled back, by what was measured before and after it. */
+/** Decides whether to keep or roll back a deploy, based on metrics from before and after it. */
 export function examineDeploy(material: readonly Material[]): AgentReport {
   const { deploy, objectives, series, measured, gaps } = readAll(material);
   if (!deploy) return cannotTell('no file says when the deploy was', gaps);
@@ -30,7 +30,7 @@ export function examineDeploy(material: readonly Material[]): AgentReport {
   };
 }
 
-/** What could not be measured is not known to be well. */
+/** Evaluates a measured objective. An objective that could not be measured counts as unknown, not healthy. */
 function judgeMeasured({ objective, series, gap, seenAt }: ReadMeasured, deploy: Deploy): readonly Judgement[] {
   const told: readonly Judgement[] =
     gap === undefined
@@ -100,7 +100,7 @@ function summaryOf({ revision, hasFailed }: Deploy, judged: readonly Judgement[]
   return `${revision} did no harm to ${judged.length === 1 ? judged[0]?.series : `any of ${judged.length} series`}`;
 }
 
-/** As services name what they run. */
+/** Abbreviates a commit hash to 12 characters, the form in which services report their revision. */
 const short = (revision: string): string => (/^[0-9a-f]{12,}$/.test(revision) ? revision.slice(0, 12) : revision);
 
 const KINDS = { worse: 'worse', unknown: 'unclear', well: 'well' } as const;

@@ -3,29 +3,29 @@ import type { Series } from '../series/series.js';
 import type { Deploy } from './deploy.js';
 import { type Shift, shiftOf } from './shift.js';
 
-/** What one series says of a deploy. */
+/** The verdict on a deploy, based on one series. */
 export interface Judgement {
   readonly series: string;
   readonly says: 'worse' | 'well' | 'unknown';
   readonly because: string;
-  /** Where a person sees it. Absent: in the file that was given. */
+  /** Link to view the series. Omitted if the series came from an input file. */
   readonly seenAt?: string;
 }
 
-/** As much before as after, at most. */
+/** Maximum length of the comparison window, which is the same before and after the deploy. */
 const LONGEST_MS = 60 * 60_000;
-/** On each side. */
+/** Minimum number of data points on each side of the deploy. */
 const LEAST = 8;
-/** Chance gives that once in 700 times. */
+/** Z-score threshold for significance. Chance alone reaches it once in 700 times. */
 const SURE = 3;
-/** Less of a change in the median is no matter of users, however sure it is. */
+/** Minimum relative change in the median. Smaller changes do not affect users, even if they are significant. */
 const SHARE = 0.1;
 
-/** By their names, where no objective says which way is the bad one. */
+/** Name patterns that show which direction is worse, for series that have no objective. */
 const BAD_UP = /err|fail|5xx|latency|duration|seconds|delay|lag|restart|crash|timeout|queue|saturation|retr(?:y|ies)/i;
 const BAD_DOWN = /success|avail|uptime|throughput|ready|healthy|hit/i;
 
-/** Compares what a series was before a deploy with what it is after it. */
+/** Compares a series before and after a deploy. */
 export function judge({ name, points }: Series, { at, objectives }: Deploy): Judgement {
   const say = (says: Judgement['says'], because: string): Judgement => ({ series: name, says, because });
   const after = points.filter((point) => point.at > at && point.at <= at + LONGEST_MS);
@@ -49,11 +49,14 @@ export function judge({ name, points }: Series, { at, objectives }: Deploy): Jud
 const isClear = ({ before, after, z }: Shift, sure = SURE): boolean =>
   Math.abs(z) >= sure && Math.abs(after - before) > SHARE * Math.abs(before);
 
-/** The same test within the time before. */
+/**
+ * Checks whether the regression began before the deploy, by running the same test on the two halves of the earlier
+ * window.
+ */
 function hadBegun(before: readonly number[], bad: number): boolean {
   const half = Math.floor(before.length / 2);
   const shift = shiftOf(before.slice(0, half), before.slice(half));
-  // Half as many values show less.
+  // Half as many samples give a smaller z-score, so the threshold is lowered.
   return isClear(shift, SURE / Math.SQRT2) && bad * shift.z > 0;
 }
 

@@ -5,14 +5,14 @@ import type { Material } from '../material.js';
 import { readPrometheus } from '../series/prometheus.js';
 import type { Series } from '../series/series.js';
 
-/** What was measured for one objective, read. */
+/** Parsed measurements for one objective. */
 export interface ReadMeasured extends Pick<Measured, 'objective' | 'seenAt'> {
   readonly series: readonly Series[];
-  /** Why there is none; absent: there is. */
+  /** The reason that there are no series. Omitted if there is data. */
   readonly gap?: string;
 }
 
-/** As a file among those that an agent examines. */
+/** Wraps a measurement as an input file for an agent. */
 export const asMaterial = (measured: Measured): Material => ({
   name: measured.objective.series,
   text: JSON.stringify({ measured }),
@@ -32,10 +32,17 @@ const Written = z.object({
   }),
 });
 
-/** More of them were not summed up by the query, and nobody could read them. */
+/**
+ * Maximum number of series per objective. More means that the query did not aggregate, and the report would be
+ * unreadable.
+ */
 const MOST_SERIES = 20;
 
-/** `null`: nothing was measured there. Each series is named for its objective, as most expressions leave no name. */
+/**
+ * Parses a measurement. Each series is named after its objective, because most PromQL expressions drop the metric name.
+ *
+ * @returns `null` if the JSON is not a measurement.
+ */
 export function readMeasured(json: unknown): ReadMeasured | null {
   const { data } = Written.safeParse(json);
   if (!data) return null;

@@ -1,14 +1,14 @@
 import { median } from '../series/series.js';
 
-/** How values after a moment differ from those before. */
+/** The difference between the values before and after a point in time. */
 export interface Shift {
   readonly before: number;
   readonly after: number;
-  /** Standard deviations by which the ranks differ from what chance gives; above 0: the later values are higher. */
+  /** Z-score of the rank-sum test. Positive if the later values are higher. */
   readonly z: number;
 }
 
-/** The rank-sum test of Wilcoxon, which takes no form of the values for granted; ties count half. */
+/** Runs the Wilcoxon rank-sum test, which assumes no particular distribution. Ties count as half. */
 export function shiftOf(before: readonly number[], after: readonly number[]): Shift {
   const wins = after.reduce((sum, value) => sum + winsOf(value, before), 0);
   const pairs = before.length * after.length;

@@ -5,14 +5,17 @@ import { jsonOf } from '../../domain/text/json.js';
 import type { Material } from '../material.js';
 import { readDeploy, readObjectives, writtenIn } from './deploy.js';
 
-/** Where the file itself says what has to hold. */
+/** Measurement window used when the input files define the objectives. */
 const USUAL_MS = 30 * 60_000;
-/** A deploy of tomorrow, or of a clock that is wrong, is waited for no longer. */
+/** Maximum wait for measurements, in case the deploy is dated in the future or a clock is wrong. */
 const MOST_MS = 60 * 60_000;
 
 /**
- * Objectives that came with the deploy count, else those of medic.yaml. `null`: there are none, the deploy failed by its own word, or
- * somebody measured already.
+ * Determines what to measure for a deploy. Objectives supplied with the deploy take precedence over those in
+ * medic.yaml.
+ *
+ * @returns `null` if there are no objectives, the deploy reports that it failed, or the input already includes
+ *   measurements.
  */
 export function yardstickOf(
   material: readonly Material[],
@@ -33,5 +36,5 @@ export function yardstickOf(
   };
 }
 
-/** Each is a query. */
+/** Maximum number of objectives. Each one costs a query. */
 const MOST_OBJECTIVES = 20;

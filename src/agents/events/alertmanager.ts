@@ -13,7 +13,7 @@ import type { Seen } from './seen.js';
 const Labels = z.record(z.string(), z.string());
 const time = z.iso.datetime({ offset: true });
 
-/** What Alertmanager posts to a webhook, version 4; of each alert what is of use. */
+/** The fields that Medic uses from an Alertmanager webhook payload, version 4. */
 const Webhook = z.object({
   version: z.literal('4'),
   alerts: z
@@ -32,7 +32,7 @@ const Webhook = z.object({
 
 export type ReadAlerts =
   | { readonly ok: true; readonly alerts: readonly Alert[] }
-  /** In words for whoever sent it. */
+  /** `why` is an error message for the sender. */
   | { readonly ok: false; readonly why: string };
 
 const MAX_TEXT = 200;
@@ -41,8 +41,8 @@ const KEY_CHARACTERS = 12;
 const MAX_NAME = 100;
 
 /**
- * Reads the body of a webhook. Its texts are freed of secrets, cut and freed of control characters: they are data for a reasoner, and go
- * into tickets, reports and notifications.
+ * Parses a webhook body. Redacts secrets, truncates texts and strips control characters, because the texts are passed
+ * to the reasoner and appear in tickets, reports and notifications.
  */
 export function readWebhook(body: string, secrets: Known): ReadAlerts {
   const json = jsonOf(body);
@@ -58,22 +58,22 @@ export function readWebhook(body: string, secrets: Known): ReadAlerts {
 
 function alertOf(alert: z.infer<typeof Webhook>['alerts'][number], secrets: Known): Alert {
   const { status, labels, startsAt } = alert;
-  // Before anything is cut: half a secret is not known as one.
+  // Redact before truncating, because a truncated secret would not be recognised.
   const { labels: harmless, annotations } = withoutSecrets(alert, secrets);
   const clean = Object.fromEntries(Object.entries(harmless).map(([key, value]) => [key, oneLine(value, MAX_NAME)]));
   const said = annotations.summary ?? annotations.message ?? annotations.description ?? '';
   const words = said.trim() === '' ? `alert ${labels.alertname}` : `alert ${labels.alertname}: ${said}`;
-  // The labels as they came: what was cut may be all that tells two alerts apart.
+  // Hash the original labels, because the truncated part may be the only difference between two alerts.
   const key = createHash('sha256').update(canonical(labels)).digest('base64url').slice(0, KEY_CHARACTERS);
   return { key, status, labels: clean, text: oneLine(words, MAX_TEXT), since: instant(Date.parse(startsAt)) };
 }
 
-/** An alert as agents declare it: by its name, with all of its labels. */
+/** Converts an alert to the event that agent triggers match: its name and all of its labels. */
 export const eventOf = ({ labels, text }: Alert): Event => ({
   ...{ from: 'alertmanager', kind: labels.alertname ?? '', fields: labels, title: text },
 });
 
-/** What it is to an agent that examines what it is given: one that is over is nothing to do. */
+/** Interprets an alert for an agent that examines supplied input. A resolved alert needs no action. */
 export function alertSeen(alert: Alert): Seen {
   if (alert.status === 'resolved') return { quiet: `the alert ${alert.labels.alertname} is over` };
   if (isOwnAlert(alert.text)) return { quiet: OWN_ALERT_REASON };

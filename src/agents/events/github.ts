@@ -19,17 +19,18 @@ const Payload = z.object({
 });
 type Payload = z.infer<typeof Payload>;
 
-/** Ends of a workflow that need nobody. */
+/** Workflow conclusions that need no attention. */
 const WELL = ['success', 'neutral', 'skipped', 'cancelled', 'stale'];
-/** States of a deployment that are no end of it. */
+/** Deployment states that are not a final result. */
 const UNDER_WAY = ['pending', 'queued', 'in_progress', 'inactive', 'waiting'];
-/** What happens to an alert of Dependabot when there is something to do. */
+/** Dependabot alert actions that need attention. */
 const OPENED = ['created', 'reopened', 'reintroduced', 'auto_reopened'];
 
 /**
- * What a webhook of GitHub tells; `null`: it is none.
+ * Interprets a GitHub webhook.
  *
- * @param kind - of the header `X-GitHub-Event`; `null`: it was saved without
+ * @param kind - The `X-GitHub-Event` header, or `null` if the payload was saved without it.
+ * @returns `null` if the JSON is not a GitHub webhook.
  */
 export function readGithub(json: unknown, kind: string | null): Seen | null {
   const read = Payload.safeParse(json);
@@ -50,7 +51,7 @@ function seenOf(kind: string, payload: Payload): Seen {
   return {
     event: { from: 'github', kind, fields, title },
     about: ['github', kind, ...keysOf(payload, repository)].join(' '),
-    // What it did to the service is seen by what is measured there, which no webhook brings.
+    // Only metrics show how the deployment affected the service, and the webhook includes none.
     ...(payload.deployment_status?.state === 'success' && { isWell: 'the deployment came to its end' }),
   };
 }
@@ -75,7 +76,10 @@ function fieldsOf({
   return {};
 }
 
-/** A deployment is about its own revision; a workflow that fails goes on being the same trouble. */
+/**
+ * Returns the deduplication keys. Each deployed revision is separate, but repeated failures of a workflow are the same
+ * problem.
+ */
 function keysOf({ workflow_run: run, deployment, alert }: Payload, repository: string): readonly string[] {
   if (run) return [repository, run.name ?? '', run.head_branch ?? ''];
   if (deployment) return [repository, deployment.environment, deployment.sha];

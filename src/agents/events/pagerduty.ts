@@ -5,7 +5,7 @@ import { instant } from '../../domain/ids.js';
 import { oneLine } from '../../domain/text/plain-text.js';
 import type { Seen } from './seen.js';
 
-/** A webhook of PagerDuty, version 3; of an incident what is of use. */
+/** The fields that Medic uses from a PagerDuty incident webhook, version 3. */
 const Message = z.object({
   event: z.object({
     event_type: z.string(),
@@ -25,7 +25,12 @@ const Message = z.object({
 const OWN = /^medic\//;
 const OPENED = ['incident.triggered', 'incident.reopened', 'incident.unacknowledged'];
 
-/** What it tells, and the same as an alert; `null`: it is none of PagerDuty. An incident that is over is no event, but an alert that is. */
+/**
+ * Interprets a PagerDuty webhook, both as an event and as an alert. A resolved incident yields no event, only a
+ * resolved alert.
+ *
+ * @returns `null` if the JSON is not a PagerDuty webhook.
+ */
 export function readPagerduty(json: unknown): { readonly seen: Seen; readonly alert: Alert | null } | null {
   const read = Message.safeParse(json);
   if (!read.success) return null;

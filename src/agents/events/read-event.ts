@@ -9,7 +9,10 @@ import { readGithub } from './github.js';
 import { readPagerduty } from './pagerduty.js';
 import type { Seen } from './seen.js';
 
-/** What a file tells: a saved webhook counts as that, one of Alertmanager alert by alert; anything else as a file of its format. */
+/**
+ * Extracts the events from a file. A saved webhook is treated as that webhook, with one event per alert for
+ * Alertmanager. Any other file yields an event for its format.
+ */
 export function readEvents(file: Material): readonly Seen[] {
   const json = jsonOf(file.text);
   return readAlerts(file.text, json) ?? [readPagerduty(json)?.seen ?? readGithub(json, null) ?? fileSeen(file)];
@@ -21,7 +24,7 @@ function readAlerts(text: string, json: unknown): readonly Seen[] | null {
   if (!Alerts.safeParse(json).success) return null;
   const read = readWebhook(text, { known: [] });
   if (!read.ok) return [{ quiet: read.why }];
-  // That one is over is news to whoever cares for the service.
+  // Resolved alerts are included, because they matter to the agent responsible for the service.
   return read.alerts.map((alert) =>
     isOwnAlert(alert.text) ? { quiet: OWN_ALERT_REASON } : { event: eventOf(alert), about: alert.key },
   );
@@ -29,7 +32,7 @@ function readAlerts(text: string, json: unknown): readonly Seen[] | null {
 
 const OwnWebhook = z.object({ apiVersion: z.literal('medic/v1'), kind: z.literal('notification') });
 
-/** What somebody handed in. The same text again is about the same. */
+/** Creates the event for a submitted file. Files with identical content share a deduplication key. */
 export function fileSeen(file: Material): Seen {
   if (OwnWebhook.safeParse(jsonOf(file.text)).success) return { quiet: OWN_ALERT_REASON };
   const kind = formatOf(file) ?? 'unknown';

@@ -1,18 +1,23 @@
 import { type DeployRule, ruleFor } from '../../domain/agents/deploy-rule.js';
 import type { Event } from '../../domain/dispatch/event.js';
 
-/** What a message tells. */
+/** The interpretation of an incoming message. */
 export type Seen =
-  /** `about`: what it is about; more of that, while somebody has it already, is no new ticket. */
+  /**
+   * `about` is the deduplication key. Further events with the same key open no new ticket while one is being handled.
+   */
   | {
       readonly event: Event;
       readonly about: string;
-      /** Why it needs nobody, unless the owner says what such a deploy is held against. Absent: it needs somebody. */
+      /**
+       * The reason that no action is needed unless the owner has configured objectives for this deploy. If omitted, the
+       * event needs attention.
+       */
       readonly isWell?: string;
     }
-  /** Nobody has to do anything. */
+  /** No action is needed. */
   | { readonly quiet: string };
 
-/** What is left of it with what deploys are held against: one that went well, and is not measured, is nothing to do. */
+/** Applies the deploy rules to an event. A successful deploy that matches no rule needs no action. */
 export const heldAgainst = (seen: Seen, rules: readonly DeployRule[]): Seen =>
   'event' in seen && seen.isWell !== undefined && !ruleFor(seen.event.fields, rules) ? { quiet: seen.isWell } : seen;

@@ -1,4 +1,4 @@
-/** How days are written where their form alone does not tell. */
+/** The order of day and month in dates whose format is ambiguous. */
 export type DayOrder = 'day-first' | 'month-first';
 
 const YEAR_FIRST = /^(\d{4})[-/.](\d{1,2})(?:[-/.](\d{1,2}))?(?:[T ].*)?$/;
@@ -6,13 +6,13 @@ const YEAR_LAST = /^(\d{1,2})([-/.])(\d{1,2})\2(\d{4})(?:[, ].*)?$/;
 const EPOCH = /^\d{10}(?:\d{3})?$/;
 const WITH_NAME = /^(?=.*[a-z]{3})[a-z0-9 ,.-]+$/i;
 
-/** Does it look like a date? */
+/** Checks whether a cell looks like a date. */
 export const isDate = (cell: string): boolean =>
   [YEAR_FIRST, YEAR_LAST, EPOCH].some((form) => form.test(cell)) || (WITH_NAME.test(cell) && hasYear(cell));
 
 const hasYear = (cell: string): boolean => /\b\d{4}\b/.test(cell) && !Number.isNaN(Date.parse(`${cell} UTC`));
 
-/** In which order all of them are written; `null`: either may be meant. */
+/** Infers the order of day and month from all cells. Returns `null` if it is ambiguous. */
 export function orderOf(cells: readonly string[]): DayOrder | null {
   const written = cells.flatMap((cell) => YEAR_LAST.exec(cell) ?? []);
   if (written.length === 0 || written.includes('.')) return 'day-first';
@@ -25,13 +25,13 @@ export function orderOf(cells: readonly string[]): DayOrder | null {
   return null;
 }
 
-/** Is it another day in the other order? */
+/** Checks whether swapping day and month would give a different date. */
 export function isOpen(cell: string): boolean {
   const [, first, , second] = YEAR_LAST.exec(cell) ?? [];
   return Number(first) !== Number(second);
 }
 
-/** Epoch ms; without a zone it is UTC. */
+/** Parses a date to epoch ms. Assumes UTC if there is no time zone. */
 export function dateOf(cell: string, order: DayOrder): number {
   if (EPOCH.test(cell)) return Number(cell) * (cell.length === 10 ? 1000 : 1);
   const [, first, , second, year] = YEAR_LAST.exec(cell) ?? [];
@@ -45,14 +45,17 @@ export function dateOf(cell: string, order: DayOrder): number {
   return Date.parse(hasZone ? cell : `${cell} UTC`);
 }
 
-/** Epoch ms of a moment as programs write it; without a zone it is UTC. NaN: it is none. */
+/**
+ * Parses a machine-written timestamp to epoch ms. Assumes UTC if there is no time zone. Returns `NaN` for invalid
+ * input.
+ */
 export function timeOf(text: string): number {
   const moment = text.trim();
   const hasZone = /(?:Z|UTC|GMT|[+-]\d\d:?\d\d)$/i.test(moment);
   return Date.parse(hasZone ? moment : `${moment.replace(' ', 'T')}Z`);
 }
 
-/** ms since midnight. */
+/** Returns the cell's time of day, in ms since midnight. */
 function timeIn(cell: string): number {
   const [, hours = 0, minutes = 0, seconds = 0] = /(\d{1,2}):(\d\d)(?::(\d\d))?/.exec(cell) ?? [];
   const hour = (Number(hours) % 12) + (/pm$/i.test(cell) ? 12 : 0);

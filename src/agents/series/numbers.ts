@@ -1,10 +1,13 @@
-/** What stands before the fractions of a number. */
+/** The decimal separator. */
 export type Decimal = '.' | ',';
 
-/** A number as spreadsheets write it: with a currency, blanks or signs for thousands, and brackets for less than nothing. */
+/**
+ * A number in spreadsheet format, which may have a currency, spaces or separators for thousands, and parentheses for
+ * negative values.
+ */
 const NUMBER = /^\(?[-+]?\d[\d.,]*(?:e[-+]?\d+)?\)?$/i;
 
-/** Without currency and blanks; `null`: it is no number. */
+/** Strips the currency and whitespace from a cell. Returns `null` if the cell is not a number. */
 export function digitsOf(cell: string): string | null {
   const bare = cell
     .replaceAll(/[\s\u00a0\u202f']/g, '')
@@ -13,7 +16,7 @@ export function digitsOf(cell: string): string | null {
   return NUMBER.test(bare) ? bare : null;
 }
 
-/** Which sign begins the fractions in all of them; `null`: either may be meant. */
+/** Infers the decimal separator from all the numbers. Returns `null` if it is ambiguous. */
 export function decimalOf(numbers: readonly string[]): Decimal | null {
   const votes = new Set(numbers.flatMap(voteOf));
   if (votes.size === 1) return [...votes][0] ?? null;
@@ -29,7 +32,7 @@ function voteOf(number: string): Decimal[] {
   const other: Decimal = last === '.' ? ',' : '.';
   if (signs.includes(other)) return [last];
   if (signs.length > 1) return [other];
-  // `1.234` may be either; `0.234` and `12.5` are not.
+  // `1.234` is ambiguous, but `0.234` and `12.5` are not.
   return /^[-+(]*[1-9]\d{0,2}[.,]\d{3}\)?$/.test(number) ? [] : [last];
 }
 

@@ -3,7 +3,7 @@ import { oneLine } from '../../domain/text/plain-text.js';
 import { seriesName } from '../../domain/text/series-name.js';
 import type { Point, Series } from './series.js';
 
-/** The answer of `/api/v1/query_range`, as `promtool` and `curl` save it. */
+/** The response of `/api/v1/query_range`, as saved by `promtool` or `curl`. */
 const Answer = z.object({
   status: z.literal('success'),
   data: z.object({
@@ -19,13 +19,14 @@ const Answer = z.object({
 
 const MOST_NAME = 160;
 
-/** Counters by the naming rules of Prometheus; they begin anew at 0 when a process does. */
+/** Matches counters by the Prometheus naming convention. Counters reset to 0 when a process restarts. */
 const COUNTER = /_(?:total|count|sum|bucket)$/;
 
 /**
- * The series of an answer of Prometheus; `null`: it is none.
+ * Extracts the series from a Prometheus response.
  *
- * @param called - their name in place of that of the metric
+ * @param called - Name to use instead of the metric name.
+ * @returns `null` if the JSON is not a Prometheus response.
  */
 export function readPrometheus(json: unknown, called?: string): readonly Series[] | null {
   const read = Answer.safeParse(json);

@@ -1,8 +1,8 @@
-/** Values of one thing over time, the oldest first. */
+/** A time series, oldest point first. */
 export interface Series {
   readonly name: string;
   readonly points: readonly Point[];
-  /** `sum`: each is what came about since the one before; `level`: what held at that moment. */
+  /** With `sum`, each value is the amount since the previous point. With `level`, each value is a gauge reading. */
   readonly kind: 'sum' | 'level';
 }
 

@@ -4,16 +4,18 @@ import { type DayOrder, dateOf, isDate, isOpen, orderOf } from './dates.js';
 import { type Decimal, decimalOf, digitsOf, numberOf } from './numbers.js';
 import type { Point, Series } from './series.js';
 
-/** Series of a table, or in words what keeps it from being one. */
+/** The series in a table, or a message that explains why the table cannot be read. */
 export type ReadTable = { readonly series: readonly Series[] } | { readonly gap: string };
 
-/** Columns whose head says that they hold what is looked for, if there are several. */
+/** Header patterns that select the right column when there are several candidates. */
 const AMOUNT = /cost|amount|charge|spend|spent|price|kosten|betrag|value/i;
 const NAME = /service|product|project|category|resource|team|account|name|sku/i;
 
 /**
- * Reads a table with a column of dates, whatever separates its columns and stands above them. Either each column of numbers is a
- * series, or, where dates repeat, each name is. `null`: it is no such table.
+ * Parses a table that has a date column, with any delimiter and any leading rows. Each numeric column becomes a series.
+ * If dates repeat, each name becomes a series instead.
+ *
+ * @returns `null` if the text is not such a table.
  */
 export function readTable(text: string): ReadTable | null {
   const { data } = Papa.parse<string[]>(text, { skipEmptyLines: 'greedy' });
@@ -35,10 +37,10 @@ export function readTable(text: string): ReadTable | null {
   return { series: amounts.map((amount) => seriesOf(amount.head, times, numbers(amount))) };
 }
 
-/** What programs write where there is no value. */
+/** Trims a cell and replaces common placeholders for a missing value with an empty string. */
 const cellOf = (cell: string): string => (/^(?:-|n\/?a|nan|null|none)$/i.test(cell.trim()) ? '' : cell.trim());
 
-/** What a person has to write in another way; `null`: nothing. */
+/** Returns a message that tells the user what to reformat, or `null` if the table is unambiguous. */
 function whyUnclear({
   days,
   order,
@@ -60,7 +62,7 @@ function whyUnclear({
   return decimal === null ? `${open} may be written in two ways: write it without a sign for thousands` : null;
 }
 
-/** More than half of the rows have a date there. */
+/** Finds the column in which more than half of the rows contain a date. */
 function columnOfDates(rows: readonly (readonly string[])[]): number | null {
   const width = Math.max(0, ...rows.map(({ length }) => length));
   const counts = Array.from({ length: width }, (_, at) => rows.filter((row) => isDate(row[at] ?? '')).length);
@@ -74,7 +76,10 @@ interface Column {
   readonly cells: readonly string[];
 }
 
-/** Heads stand in the row above the body that has most to say; titles and units do not. */
+/**
+ * Splits the body into columns. The header is the row above the body with the most distinct cells, which excludes title
+ * and unit rows.
+ */
 function columnsOf(rows: readonly (readonly string[])[], body: readonly (readonly string[])[]): Column[] {
   const above = rows.slice(0, rows.indexOf(body[0] ?? []));
   const wordy = above.filter((row) => row.slice(1).every((cell) => digitsOf(cell) === null));
@@ -86,21 +91,21 @@ function columnsOf(rows: readonly (readonly string[])[], body: readonly (readonl
   }));
 }
 
-/** Columns that hold numbers, if most of what stands there is one. */
+/** Returns the columns in which most non-empty cells are numbers. */
 const numeric = (columns: readonly Column[]): readonly Column[] =>
   columns.filter(({ cells }) => {
     const filled = cells.filter((cell) => cell !== '');
     return filled.filter((cell) => digitsOf(cell) !== null).length > filled.length / 2;
   });
 
-/** All of them; a total beside its parts says nothing new. */
+/** Returns all numeric columns. Totals are dropped as redundant if their parts are present. */
 function amountsOf(columns: readonly Column[]): readonly Column[] {
   const numbers = numeric(columns);
   const parts = numbers.filter(({ head }) => !/total|summe/i.test(head));
   return parts.length > 0 ? parts : numbers;
 }
 
-/** The one that goes with names; none where several might. */
+/** Returns the amount column for a table with a name column, or no column if the choice is ambiguous. */
 function amountOf(columns: readonly Column[]): readonly Column[] {
   const numbers = numeric(columns);
   const [called] = numbers.filter(({ head }) => AMOUNT.test(head));

@@ -1,34 +1,34 @@
 import type { Cause } from '../diagnosis/cause.js';
 
-/** What the own tools of an agent found in what it was given. A model may explain it, and changes none of it. */
+/** The findings of an agent's own tools on its input. A model may explain the report but never changes it. */
 export interface AgentReport {
-  /** In the words of the agent: `broken`, `roll back`, `cannot tell`. */
+  /** An agent-specific verdict, such as `broken`, `roll back` or `cannot tell`. */
   readonly verdict: string;
-  /** `nobody`: there is nothing to do. */
+  /** `nobody` means that no action is needed. */
   readonly needs: 'nobody' | 'person';
-  /** The verdict and why, in one line. */
+  /** The verdict and its reason, in one line. */
   readonly summary: string;
-  /** The most pressing first. */
+  /** Findings, most urgent first. */
   readonly findings: readonly Finding[];
-  /** What to do, in this order. */
+  /** Recommended steps, in order. */
   readonly plan: readonly string[];
-  /** What could not be read or told, and why. */
+  /** Inputs that could not be read or evaluated, with the reasons. */
   readonly gaps: readonly string[];
-  /** Absent: no step of the plan is anything that Medic could do. */
+  /** Omitted if Medic cannot carry out any step of the plan. */
   readonly remedy?: Remedy;
 }
 
-/** The step of a plan that a playbook for this cause carries out. */
+/** A plan step that a playbook for this cause can carry out. */
 export interface Remedy {
-  /** Its place in the plan, from 0. */
+  /** Zero-based index of the step in the plan. */
   readonly step: number;
   readonly cause: Cause;
 }
 
 export interface Finding {
-  /** Of the classes of the agent: `broken`, `flaky`. */
+  /** One of the agent's categories, such as `broken` or `flaky`. */
   readonly kind: string;
-  /** A test, a package, a metric, in one line. */
+  /** The affected test, package or metric, in one line. */
   readonly about: string;
   readonly because: readonly string[];
 }
@@ -38,7 +38,7 @@ const MOST_REASONS = 8;
 const MOST_STEPS = 40;
 const MOST_GAPS = 12;
 
-/** As much of it as a ticket carries; what is left out is counted. */
+/** Truncates a report to the size that a ticket stores, with counts of the omitted entries. */
 export const bounded = (report: AgentReport): AgentReport => ({
   ...report,
   findings: [
@@ -53,15 +53,15 @@ export const bounded = (report: AgentReport): AgentReport => ({
   gaps: few(report.gaps, MOST_GAPS),
 });
 
-/** The first of them, and how many more there are. */
+/** Truncates a list to `most` lines, the last of which counts the omitted ones. */
 export const few = (lines: readonly string[], most: number): readonly string[] =>
   lines.length > most ? [...lines.slice(0, most - 1), `and ${lines.length - most + 1} more`] : lines;
 
-/** What it found, what to do and what is missing, a line each. */
+/** Formats the findings, plan and unread inputs, one per line. */
 export const reportLines = (report: AgentReport): readonly string[] =>
   reportSections(report).flatMap(([name, lines]) => lines.map((line) => `${name}: ${line}`));
 
-/** The same as sections of a card. */
+/** Formats a report as card sections. */
 export const reportSections = ({ findings, plan, gaps }: AgentReport): readonly Part[] => [
   ...findings.map(({ kind, about, because }): Part => [kind, [about, ...because]]),
   ...(plan.length > 0 ? [['plan', plan.map((step, at) => `${at + 1}. ${step}`)] satisfies Part] : []),

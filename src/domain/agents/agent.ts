@@ -1,26 +1,28 @@
 import type { Trigger } from '../dispatch/event.js';
 import type { Limits } from '../ticket/limits.js';
 
-/** An entry of the catalogue: who works on a ticket, within what scope and limits. */
+/** A catalogue entry for an agent that works on tickets, with its scope and limits. */
 export interface Agent {
   readonly name: string;
-  /** Rises with every change of its runbook or scope. */
+  /** Incremented on every change to the runbook or scope. */
   readonly version: number;
-  /** Hash of the whole file, for rulings and archives. */
+  /** Hash of the whole file, recorded in policy decisions and archives. */
   readonly sha256: string;
-  /** The subject it knows. Absent: it looks at no service, only at what it is given. */
+  /** The subject type that the agent handles. If omitted, the agent only examines supplied input. */
   readonly subject?: string;
-  /** What is routed to it. Absent: nothing, it is run by hand. */
+  /** The events routed to the agent. If omitted, it only runs manually. */
   readonly triggers?: readonly Trigger[];
-  /** Actions of the subject that it may propose. */
+  /** The subject's actions that the agent may propose. */
   readonly actions: readonly string[];
   readonly looks: AllowedLooks;
   readonly limits: Limits;
-  /** Markdown: how it goes about it. */
+  /** The agent's procedure, in Markdown. */
   readonly runbook: string;
 }
 
-/** What it may read by: APIs of the inventory, and programs on hosts beside those that the subject names itself. */
+/**
+ * The inventory APIs that an agent may query, and the host programs that it may run in addition to the subject's own.
+ */
 export interface AllowedLooks {
   readonly apis: readonly string[];
   readonly programs: readonly string[];

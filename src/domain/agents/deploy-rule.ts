@@ -1,18 +1,18 @@
 import type { Objective } from './objective.js';
 
-/** What the owner holds deploys of a service against. */
+/** The objectives that a service's owner sets for its deploys. */
 export interface DeployRule {
-  /** Which deploys are meant, by the names that they bring. Absent: any. */
+  /** The repository and environment that a deploy must match. If omitted, any value matches. */
   readonly repository?: string;
   readonly environment?: string;
-  /** So long after a deploy it is measured, and as long before it. */
+  /** Length of the measurement window, both before and after the deploy. */
   readonly afterMs: number;
   readonly objectives: readonly Objective[];
-  /** The service of medic.yaml that is deployed, whose playbooks may take a deploy back. Absent: none. */
+  /** The medic.yaml subject being deployed, if any. Its playbooks may roll back a deploy. */
   readonly subject?: string;
 }
 
-/** Where a deploy went, as far as it says so. */
+/** A deploy's repository and environment, if it reports them. */
 export interface Deployed {
   readonly repository?: string;
   readonly environment?: string;
@@ -20,7 +20,7 @@ export interface Deployed {
 
 const NAMES = ['repository', 'environment'] as const;
 
-/** The rule that names most of what the deploy says of itself; of two alike the first. `null`: none fits. */
+/** Returns the most specific rule that matches a deploy, or the first on a tie. Returns `null` if none matches. */
 export function ruleFor(deploy: Deployed, rules: readonly DeployRule[]): DeployRule | null {
   const fitting = rules.filter((rule) => NAMES.every((name) => !rule[name] || isSame(rule[name], deploy[name])));
   const asks = (rule: DeployRule) => NAMES.filter((name) => rule[name]).length;

@@ -1,32 +1,32 @@
 import type { Instant } from '../ids.js';
 
-/** What has to hold after a deploy: a bound for the median of a series. */
+/** A bound that the median of a series must meet after a deploy. */
 export interface Objective {
-  /** Holds for every series with this in its name. */
+  /** The objective applies to every series whose name contains this text. */
   readonly series: string;
-  /** PromQL that measures it. Absent: the metric of this name does. */
+  /** PromQL that measures the objective. Defaults to the metric named by `series`. */
   readonly query?: string;
   readonly below?: number;
   readonly above?: number;
 }
 
-/** What a deploy is held against, and when that can be told. */
+/** A deploy's objectives and measurement window. */
 export interface Yardstick {
-  /** From there to the deploy is as long as from the deploy to `until`. */
+  /** Start of the window, which is as long before the deploy as `until` is after it. */
   readonly from: Instant;
   readonly until: Instant;
   readonly objectives: readonly Objective[];
-  /** The service of medic.yaml that was deployed. Absent: none was named. */
+  /** The medic.yaml subject that was deployed, if one was named. */
   readonly subject?: string;
 }
 
-/** What Prometheus answered about one objective. */
+/** The Prometheus response for one objective. */
 export interface Measured {
   readonly objective: Objective;
-  /** The body of its answer; absent: there was none. */
+  /** The response body. Omitted if there was no response. */
   readonly answer?: string;
-  /** Why there was none. */
+  /** The reason that there was no response. */
   readonly failure?: string;
-  /** Where a person sees the same. */
+  /** Link to view the same data. */
   readonly seenAt?: string;
 }

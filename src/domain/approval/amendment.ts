@@ -3,21 +3,27 @@ import type { ProposalId } from '../ids.js';
 import type { Said } from './approval.js';
 import type { Ruling, StepDraft } from './proposal.js';
 
-/** Update `amend`: a person answers the pending proposal with other steps. A wish, not an approval. */
+/**
+ * Payload of the `amend` update, in which a user replaces the steps of the pending proposal. It is a request, not an
+ * approval.
+ */
 export interface Amendment extends Said {
   readonly proposal: ProposalId;
   readonly basisHash: string;
   readonly note: string;
   readonly steps: readonly StepDraft[];
-  /** Default: its steps. */
+  /** Defaults to a summary of the steps. */
   readonly title?: string;
-  /** What it brings. Default: what its steps say. */
+  /** The expected effect. Defaults to a summary of the steps. */
   readonly effect?: string;
-  /** What it may cost. Default: that its author names none. */
+  /** The risk. Defaults to a note that the author stated none. */
   readonly risk?: string;
 }
 
-/** What the plan says of itself. Nothing is taken over from the one that it replaces: that was said of other steps. */
+/**
+ * Returns the amended plan's title, effect and risk. Nothing is inherited from the replaced plan, whose text described
+ * other steps.
+ */
 export function ownWords({ steps, by, title, effect, risk }: Amendment) {
   const words = steps
     .map((step) => (step.kind === 'action' ? `${step.action} ${step.target}` : step.describe))
@@ -31,9 +37,9 @@ export function ownWords({ steps, by, title, effect, risk }: Amendment) {
 
 const cut = (text: string, most: number): string => (text.length <= most ? text : `${text.slice(0, most - 1)}…`);
 
-/** What became of an amendment. */
+/** The outcome of an amendment. */
 export type Amended =
-  /** It is the pending proposal now, or runs already because policy pre-approves it. */
+  /** The amendment is now the pending proposal, or is already running because policy pre-approves it. */
   | {
       readonly kind: 'stands';
       readonly number: number;
@@ -41,17 +47,23 @@ export type Amended =
       readonly basisHash: string;
       readonly ruling: Ruling;
     }
-  /** The kernel refused it; the plan that it amended waits again. */
+  /** The policy engine refused the amendment. The original plan is pending again. */
   | { readonly kind: 'refused'; readonly number: number; readonly ruling: Ruling }
-  /** The ticket went on otherwise before it was ruled on. */
+  /** The ticket moved on before the amendment was evaluated. */
   | { readonly kind: 'overtaken'; readonly phase: string };
 
 const MAX_STEPS = 8;
-/** Of all steps together: a history holds no payload of a hundred kilobytes, and a plan is read by a person. */
+/**
+ * Maximum total size of the steps. A 100 KB payload does not belong in workflow history, and a person has to read the
+ * plan.
+ */
 const MAX_BYTES = 16_000;
 const MOST_CHARACTERS = { title: 200, effect: 500, risk: 500 };
 
-/** What is wrong with the form of an amendment; `null`: nothing. Whether its steps may run is for the kernel to say. */
+/**
+ * Validates the shape of an amendment, and returns `null` if it is valid. The policy engine decides whether its steps
+ * may run.
+ */
 export function faultOfAmendment(amendment: unknown): { code: ErrorCode; message: string } | null {
   const fault = shapeFault(amendment);
   return fault === null ? null : { code: 'MEDIC_AMEND_SHAPE', message: fault };

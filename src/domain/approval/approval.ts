@@ -2,18 +2,21 @@ import { canonical } from '../canonical.js';
 import type { Instant, ProposalId } from '../ids.js';
 
 /**
- * What somebody says under their name. A message may say more than this; whatever it says is signed with it, so nothing
- * that is added later goes unsigned.
+ * A message sent under a user's name. The signature covers any additional fields too, so fields added later are always
+ * signed.
  */
 export interface Said {
   readonly by: string;
-  /** Until when it may be acted on. What is signed always says so. */
+  /** Time until which the message may be acted on. Always present in a signed message. */
   readonly expiresAt?: Instant;
-  /** Ed25519 over `signedText`, 86 letters of base64url. Absent: it is anonymous, whatever `by` says. */
+  /**
+   * Ed25519 signature of `signedText`, as 86 base64url characters. If omitted, the message is anonymous regardless of
+   * `by`.
+   */
   readonly signature?: string;
 }
 
-/** What somebody answers to a proposal. */
+/** A user's response to a proposal. */
 export interface Answer extends Said {
   readonly proposal: ProposalId;
   readonly answer: string;
@@ -21,22 +24,22 @@ export interface Answer extends Said {
   readonly basisHash: string;
 }
 
-/** A yes that counted when it was given. It is weighed again right before each step runs. */
+/** An approval that was valid when it was given. It is validated again right before each step runs. */
 export interface Approval extends Answer {
   readonly expiresAt: Instant;
 }
 
-/** Who has to say yes, by the configuration in force when the proposal was judged. */
+/** The required approvers, according to the configuration at the time the proposal was evaluated. */
 export interface ApprovalNeed {
-  /** Distinct people. Two for what cannot be taken back, and for what cannot be proven harmless. */
+  /** Number of distinct approvers. Two are needed if the plan is irreversible or cannot be shown to be safe. */
   readonly people: 1 | 2;
-  /** One unsigned answer is enough. */
+  /** True if one unsigned approval is enough. */
   readonly unsigned: boolean;
-  /** Names of those whose signed answers count. */
+  /** Names of the people whose signed approvals count. */
   readonly who: readonly string[];
 }
 
-/** Whether those who may answer are enough. */
+/** Checks whether there are enough eligible approvers. */
 export const canBeMet = ({ people, unsigned, who }: ApprovalNeed): boolean => unsigned || who.length >= people;
 
 /** `two people, of ana, ben, eva`, `anybody, unsigned too` */
@@ -48,12 +51,16 @@ export function tellNeed({ people, unsigned, who }: ApprovalNeed): string {
   return `${count} of ${who.join(', ')}`;
 }
 
-/** An answer, or what else lets more happen than policy alone: each is signed as what it is, so that none passes for another. */
+/**
+ * The kind of signed message: a decision, or another request that permits more than policy alone does. The purpose is
+ * signed too, so one kind cannot be passed off as another.
+ */
 export type Purpose = 'decision' | 'amendment' | 'unfreeze' | 'end of maintenance';
 
 /**
- * The text that is signed: all that is said, and what it is said about, so that it counts for nothing else. Of a ticket that is the
- * run in which it asked: another ticket, or the same after a reset, is another.
+ * Returns the text to sign. It includes the whole message and what it applies to, so the signature is valid for nothing
+ * else. For a ticket, `run` is the workflow run that requested approval, which differs between tickets and after a
+ * reset.
  */
 export const signedText = (purpose: Purpose, run: string, said: Said): string =>
   `medic ${purpose} v1\n${canonical({ ...said, run, signature: undefined })}`;

@@ -1,14 +1,14 @@
 import { type Basis, basisChanges, type Ruling } from './proposal.js';
 
-/** What a plan rested on, before and now. */
+/** A plan's approval facts and policy decision, before and now. */
 export interface Rebasing {
   readonly before: { readonly basis: Basis; readonly ruling: Ruling };
   readonly now: { readonly basis: Basis; readonly ruling: Ruling };
-  /** What was seen when it could not run, or was said of it. */
+  /** Observations or messages from when the plan could not run. */
   readonly told: readonly string[];
 }
 
-/** What changed since a person last saw the plan, one line each: facts field by field, then the ruling. */
+/** Lists the changes since a user last saw the plan, one per line: each changed fact, then the policy decision. */
 export function whatChanged({ before, now, told }: Rebasing): readonly string[] {
   const facts = basisChanges(before.basis, now.basis);
   const ruling =

@@ -5,17 +5,17 @@ import type { Hypothesis } from '../diagnosis/hypothesis.js';
 import type { EvidenceId } from '../ids.js';
 import type { ProposalDraft } from './proposal.js';
 
-/** What a proposal is judged by before policy sees it. */
+/** The facts that a proposal is checked against before policy evaluates it. */
 export interface Foundation {
   readonly board: readonly Hypothesis[];
   readonly evidence: readonly Evidence[];
-  /** The subject's closed list of cause classes; empty: it is not known, and only `other` is refused. */
+  /** The subject's fixed list of cause classes. If empty, the list is unknown and only `other` is refused. */
   readonly causes: readonly string[];
 }
 
 /**
- * What is missing before the proposal may be ruled on; empty when it is well founded. The words go back to the
- * reasoner.
+ * Lists what a proposal lacks before policy may evaluate it, as messages for the reasoner. The list is empty if the
+ * proposal is justified.
  */
 export function whatIsMissing(draft: ProposalDraft, foundation: Foundation): string[] {
   const hypothesis = foundation.board.find((h) => causeName(h.cause) === causeName(draft.cause)) ?? null;
@@ -34,7 +34,7 @@ export function whatIsMissing(draft: ProposalDraft, foundation: Foundation): str
   ];
 }
 
-/** `other` has no test, so what is done about it could never be proven. */
+/** Requires a known cause class. `other` has no test, so its repair could never be verified. */
 function ofClosedList({ cause }: ProposalDraft, causes: readonly string[]): string[] {
   if (cause.class === 'other') return ['the cause `other` can never be proven gone, so nothing may be done about it'];
   if (causes.length === 0 || causes.includes(cause.class)) return [];
@@ -58,9 +58,12 @@ function cites(draft: ProposalDraft, evidence: readonly Evidence[]): string[] {
   return unknown.length > 0 ? [`the proposal cites evidence that does not exist: ${unknown.join(', ')}`] : [];
 }
 
-/** One look beyond the picture that is weighed in this hypothesis and could have gone the other way, by name. */
+/**
+ * Requires the proposal to name a query, other than the cluster state, that the hypothesis cites and that could have
+ * refuted it.
+ */
 function aTest(draft: ProposalDraft, hypothesis: Hypothesis | null, evidence: readonly Evidence[]): string[] {
-  // A draft of an older history names none.
+  // Drafts in older histories have no test.
   const { test }: Partial<ProposalDraft> = draft;
   const name = hypothesis?.id ?? causeName(draft.cause);
   if (!test) return [`the proposal names no query that could have refuted ${name}`];
@@ -76,7 +79,7 @@ function aTest(draft: ProposalDraft, hypothesis: Hypothesis | null, evidence: re
   ];
 }
 
-/** One other explanation that was looked into, by name. */
+/** Requires the proposal to name an alternative cause that was investigated. */
 function anAlternative(draft: ProposalDraft, board: readonly Hypothesis[]): string[] {
   const { alternative }: Partial<ProposalDraft> = draft;
   if (!alternative) return ['the proposal names no alternative that was considered'];
@@ -91,15 +94,19 @@ function anAlternative(draft: ProposalDraft, board: readonly Hypothesis[]): stri
 }
 
 export interface UpstreamQuestion extends Omit<Foundation, 'causes'> {
-  /** Classes of causes that make healthy members look short of capacity; empty: the proposal adds or moves none. */
+  /**
+   * Cause classes that make healthy members appear short of capacity. Empty if the proposal neither adds nor moves
+   * capacity.
+   */
   readonly upstream: readonly string[];
   readonly cause: ProposalDraft['cause'];
 }
 
 /**
- * What is missing before capacity may be added, moved or restarted: each upstream cause on the board, refuted by an
- * answered look. The proposal's own cause is judged by {@link whatIsMissing}. Where it comes from: "add capacity" is what
- * a correlated symptom suggests again and again while a dead or cut-off member is the cause.
+ * Lists what is missing before capacity may be added, moved or restarted. Each upstream cause must be a hypothesis that
+ * a query result has refuted. {@link whatIsMissing} checks the proposal's own cause.
+ *
+ * Correlated symptoms often suggest adding capacity when the real cause is a dead or partitioned member.
  */
 export function upstreamMissing({ upstream, cause, board, evidence }: UpstreamQuestion): string[] {
   const looks = new Set(evidence.filter(isAnsweredLook).map(({ id }) => id));

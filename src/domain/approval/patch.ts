@@ -1,10 +1,10 @@
-/** A change of the source of a service. Whoever proposes it, only a person applies it. */
+/** A change to a service's source code. Only a person applies it, regardless of who proposed it. */
 export interface Patch {
-  /** The revision that it is made for, which runs. */
+  /** The running revision that the patch applies to. */
   readonly revision: string;
-  /** As `git diff` prints it. */
+  /** The patch, in `git diff` format. */
   readonly diff: string;
 }
 
-/** All of it stands on the card that a person decides by, and in the history. */
+/** Maximum patch size. The whole patch appears on the approval card and in workflow history. */
 export const MOST_PATCH_CHARACTERS = 8_000;

@@ -3,10 +3,10 @@ import type { Call } from '../diagnosis/query.js';
 import type { EvidenceId, HypothesisId, Instant, ProposalId, Target } from '../ids.js';
 import type { Patch } from './patch.js';
 
-/** What a reasoner asks for: actions of the catalogue, or calls of its own. */
+/** A reasoner's requested plan, made of catalogue actions or custom calls. */
 export interface ProposalDraft {
   readonly title: string;
-  /** Which cause it cures; must name a hypothesis on the board or in the same thought. */
+  /** The cause that the plan repairs. It must match an existing hypothesis or one in the same reasoner result. */
   readonly cause: { readonly class: string; readonly target: Target };
   readonly evidence: readonly EvidenceId[];
   readonly test: NamedTest;
@@ -16,18 +16,18 @@ export interface ProposalDraft {
   readonly steps: readonly StepDraft[];
 }
 
-/** The look that could have shown the cause to be another one. */
+/** The query that could have refuted the cause. */
 export interface NamedTest {
-  /** An answered look of this ticket, not its picture, that the hypothesis cites. */
+  /** A query of this ticket that got a response and that the hypothesis cites. It cannot be the cluster state. */
   readonly evidence: EvidenceId;
-  /** What it would have had to say. */
+  /** The result that would have refuted the cause. */
   readonly wouldHaveRefuted: string;
 }
 
-/** Another hypothesis of the board that was taken seriously: evidence was weighed for it. */
+/** Another hypothesis that was seriously considered, with evidence cited for or against it. */
 export interface NamedAlternative {
   readonly cause: { readonly class: string; readonly target: Target };
-  /** Why it is not that. */
+  /** The reason that it is not the cause. */
   readonly why: string;
 }
 
@@ -38,50 +38,52 @@ export type StepDraft =
       readonly describe: string;
       readonly call: Call;
       readonly target: Target;
-      /** How a person would take it back. Nobody has tried it, so the step counts as one that cannot be. */
+      /** Instructions for a manual rollback. They are untested, so the step counts as irreversible. */
       readonly undo?: string;
     }
-  /** The only step of its plan. */
+  /** A patch must be the only step in its plan. */
   | { readonly kind: 'patch'; readonly describe: string; readonly patch: Patch; readonly target: Target };
 
-/** How a step is taken back. */
+/** The rollback for a step. */
 export type Inverse =
   | { readonly kind: 'restore'; readonly describe: string; readonly call: Call }
   | { readonly kind: 'none'; readonly why: string }
   | { readonly kind: 'irreversible'; readonly why: string };
 
-/** One step, ready to be ruled on and to run. */
+/** One step, ready for policy evaluation and execution. */
 export interface Step {
   readonly describe: string;
   readonly action: string | null;
   readonly target: Target;
   readonly call: Call;
   readonly inverse: Inverse;
-  /** Hard deadline of the command. */
+  /** Hard timeout for the command. */
   readonly timeoutMs: number;
-  /** It only asks, and is no act: before the next ones, or because a person had to allow it. Absent: it acts. */
+  /**
+   * True if the step is a query and not an action, either as a check before later steps or because it needed approval.
+   */
   readonly isCheck?: true;
-  /** Set where a person has to change code. `call` is what they type for it; Medic runs nothing. */
+  /** Set if a person has to change code. `call` is the command for them to type, and Medic runs nothing. */
   readonly patch?: Patch;
 }
 
-/** A numbered plan. The number is for people; the id is what answers must name. */
+/** A numbered plan. The number is for display, and decisions must refer to the ID. */
 export interface Proposal {
   readonly id: ProposalId;
   readonly number: number;
   readonly at: Instant;
   readonly turn: number;
   readonly title: string;
-  /** The person who wrote it; absent: the reasoner. */
+  /** The user who wrote the proposal. Omitted if the reasoner did. */
   readonly by?: string;
-  /** That person signed it; absent: it is from before amendments were signed. */
+  /** True if that user signed it. Missing in records from before amendments were signed. */
   readonly signed?: boolean;
   readonly hypothesis: HypothesisId;
   readonly cause: { readonly class: string; readonly target: Target };
   readonly evidence: readonly EvidenceId[];
-  /** Absent in archives from before it was asked for. */
+  /** Missing in archives from before this field was required. */
   readonly test?: NamedTest;
-  /** Absent in archives from before it was asked for. */
+  /** Missing in archives from before this field was required. */
   readonly alternative?: NamedAlternative;
   readonly effect: string;
   readonly risk: string;
@@ -89,9 +91,12 @@ export interface Proposal {
 }
 
 /**
- * One fact that a ruling rests on. An improvement never invalidates a ruling: `margin` facts compare by `>=`, and of a
- * `fewer` fact (a list of what is amiss, `none` when empty) some may be gone. `shown` is no fact of the subject, but what a person was
- * shown: it is never compared with new facts. All others compare by equality.
+ * One fact that a policy decision depends on. An improvement never invalidates the decision.
+ *
+ * - `margin` facts are compared with `>=`.
+ * - `fewer` facts are lists of problems (`none` if empty), which may shrink.
+ * - `shown` records what the approver saw. It is not about the subject and is never compared.
+ * - All other facts are compared for equality.
  */
 export interface BasisFact {
   readonly fact: string;
@@ -103,23 +108,23 @@ export type Basis = readonly BasisFact[];
 
 export type RulingKind = 'read' | 'pre-approved' | 'needs-approval' | 'unproven' | 'forbidden';
 
-/** What policy says about one step or a whole proposal. Always with a reason for a person. */
+/** The policy decision on one step or a whole proposal. It always includes a readable reason. */
 export interface Ruling {
   readonly kind: RulingKind;
   readonly reason: string;
-  /** Code of the error registry when it is a refusal. */
+  /** The error registry code, for a refusal. */
   readonly code?: string;
 }
 
-/** What one step would run, flattened, and what policy says about it. */
+/** The flattened commands of one step, and the policy decision on it. */
 export interface StepRuling {
   readonly commands: readonly string[];
   readonly ruling: Ruling;
-  /** What it would change, as it says when it is only tried. Absent: it cannot be tried. */
+  /** Dry-run output showing what the step would change. Omitted if the step has no dry run. */
   readonly trial?: readonly string[];
 }
 
-/** From harmless to worst; the whole is as bad as its worst part. */
+/** Decision kinds from least to most restrictive. A plan gets the most restrictive decision among its steps. */
 export const RULING_ORDER: readonly RulingKind[] = ['read', 'pre-approved', 'needs-approval', 'unproven', 'forbidden'];
 
 export const worst = (rulings: readonly Ruling[]): Ruling =>
@@ -129,8 +134,8 @@ export const worst = (rulings: readonly Ruling[]): Ruling =>
   });
 
 /**
- * What changed between two bases, one line each; empty when the old ruling still stands on the new facts. A margin that
- * could not be told before and now can is an improvement, too.
+ * Lists the changes between two sets of approval facts, one per line. The list is empty if the old decision still
+ * applies. A margin that was unknown and is now known counts as an improvement.
  */
 export function basisChanges(before: Basis, now: Basis): string[] {
   const current = new Map(now.map((fact) => [fact.fact, fact.value]));
@@ -155,8 +160,8 @@ function stillHolds(fact: BasisFact, value: string | number | undefined): boolea
 const namesIn = (list: string | number): string[] => (list === 'none' ? [] : String(list).split(', '));
 
 /**
- * Text whose hash is the `basisHash`, which answers name: what compares by equality, and the card that was shown, in which all the
- * others stand. A basis of 0.1 has no card.
+ * Returns the text that is hashed for `basisHash`, which decisions refer to. It covers the equality facts and the
+ * displayed card, which contains all the others. Approval facts from version 0.1 have no card.
  */
 export const basisText = (basis: Basis): string =>
   canonical(
@@ -165,7 +170,7 @@ export const basisText = (basis: Basis): string =>
       .sort((a, b) => a.fact.localeCompare(b.fact)),
   );
 
-/** Whether an answer to it covers all that the card shows. */
+/** Checks whether a decision on these facts covers everything that the card shows. */
 export const hasCard = (basis: Basis): boolean => basis.some(({ compare }) => compare === 'shown');
 
 /** Returns the name under which policy knows an action. For step `name/2` of a playbook, that is the playbook's name. */

@@ -1,41 +1,44 @@
 import type { Instant } from '../ids.js';
 import type { Micros } from './money.js';
 
-/** What one month, agent or ticket has spent and reserved. */
+/** The amounts that one month, agent or ticket has spent and reserved. */
 export interface Account {
   readonly spent: Micros;
   readonly reserved: Micros;
-  /** The ceiling for which its warning was told: told again only for a higher one. */
+  /** The ceiling for which a warning was sent. Another is sent only for a higher ceiling. */
   readonly warned?: Micros;
-  /** The ceiling for which it was told that calls are refused. */
+  /** The ceiling for which a notice of refused calls was sent. */
   readonly reached?: Micros;
-  /** The ceiling that refused the last call asked for; absent once one was granted again. */
+  /** The ceiling that refused the most recent call. Cleared when a call is granted. */
   readonly refusing?: Micros;
 }
 
 export interface MonthBook extends Account {
-  /** Granted, refused, settled by nobody or as `unknown`, of those settled after all, above their reservation. */
+  /**
+   * Call counts, in field order: granted, refused, unsettled or settled as `unknown`, settled later after all, and over
+   * their reservation.
+   */
   readonly calls: number;
   readonly refused: number;
   readonly lost: number;
   readonly found: number;
   readonly overruns: number;
-  /** Kept for this month and the last. */
+  /** Per-agent accounts, kept for the current and previous months. */
   readonly agents: Readonly<Record<string, Account>>;
 }
 
 export interface TicketAccount extends Account {
-  /** When it last asked for something. */
+  /** Time of the ticket's last reservation request. */
   readonly at: Instant;
 }
 
-/** All accounts. Months are keyed `2026-11`, days `2026-11-30`, both UTC. */
+/** All accounts. Months have keys like `2026-11` and days like `2026-11-30`, both in UTC. */
 export interface Books {
-  /** The last twelve. */
+  /** The last twelve months. */
   readonly months: Readonly<Record<string, MonthBook>>;
-  /** Over their whole life; those that asked last. */
+  /** Lifetime totals for the most recently active tickets. */
   readonly tickets: Readonly<Record<string, TicketAccount>>;
-  /** What was spent on calls that were reserved on this day; of this month and the last. */
+  /** Spending by day of reservation, for the current and previous months. */
   readonly days: Readonly<Record<string, Micros>>;
 }
 
@@ -43,32 +46,38 @@ export const NO_BOOKS: Books = { months: {}, tickets: {}, days: {} };
 export const EMPTY_ACCOUNT: Account = { spent: 0, reserved: 0 };
 const EMPTY_MONTH: MonthBook = { ...EMPTY_ACCOUNT, calls: 0, refused: 0, lost: 0, found: 0, overruns: 0, agents: {} };
 
-/** One account. */
+/** Identifies one account. */
 export type Scope =
   | { readonly kind: 'month'; readonly month: string }
   | { readonly kind: 'agent'; readonly month: string; readonly agent: string }
   | { readonly kind: 'ticket'; readonly ticket: string };
 
-/** Who asked, and when: what says which accounts a call is booked on. */
+/** The requester and time of a call, which determine the accounts that it is charged to. */
 export interface Asker {
   readonly ticket: string;
   readonly agent: string;
   readonly at: Instant;
 }
 
-/** A granted reservation. It stays in the month in which it was made. */
+/** A granted reservation. It always counts towards the month in which it was made. */
 export interface Held extends Asker {
   readonly id: string;
   readonly micros: Micros;
 }
 
 const MONTHS_KEPT = 12;
-/** An agent beyond these has no account in a month and gets no paid call: the ledger is bounded. */
+/** Maximum number of agent accounts per month, which bounds the ledger's size. Further agents get no paid calls. */
 export const MAX_AGENTS = 16;
-/** More than reservations can be open and unknown together, so that one of the others can always go. */
+/**
+ * Maximum number of ticket accounts. It exceeds the combined limit on open and unknown reservations, so an account can
+ * always be evicted.
+ */
 export const MAX_TICKETS = 100;
 
-/** The value of a key that came from outside: `constructor` is a legal name of an agent. */
+/**
+ * Looks up an externally supplied key as an own property, because `function Object() { [native code] }` is a valid
+ * agent name.
+ */
 export const own = <T>(of: Readonly<Record<string, T>>, key: string): T | undefined =>
   Object.hasOwn(of, key) ? of[key] : undefined;
 
@@ -80,14 +89,14 @@ export function monthBefore(month: string): string {
   return monthOf(new Date(Date.UTC(year, number - 2, 1)).toISOString());
 }
 
-/** From the widest to the narrowest. */
+/** Returns the accounts that a call is charged to, from the broadest to the narrowest. */
 export const scopesOf = ({ ticket, agent, at }: Asker): readonly Scope[] => [
   { kind: 'month', month: monthOf(at) },
   { kind: 'agent', month: monthOf(at), agent },
   { kind: 'ticket', ticket },
 ];
 
-/** `undefined` when nothing was ever asked for, or it is too long ago. */
+/** Returns an account, or `undefined` if it was never used or has been pruned. */
 export function accountOf({ months, tickets }: Books, scope: Scope): Account | undefined {
   switch (scope.kind) {
     case 'month':
@@ -99,7 +108,7 @@ export function accountOf({ months, tickets }: Books, scope: Scope): Account | u
   }
 }
 
-/** Changes an account that is there; one that is not stays away. */
+/** Updates an existing account. Does nothing if the account does not exist. */
 export function changeAccount(books: Books, scope: Scope, change: (account: Account) => Account): Books {
   switch (scope.kind) {
     case 'month':
@@ -131,13 +140,13 @@ function changed<T>(
   return value === undefined ? of : { ...of, [key]: change(value) };
 }
 
-/** Is there an account for this agent, or room for one? */
+/** Checks whether the agent has an account, or there is room to create one. */
 export function hasRoomFor({ months }: Books, { agent, at }: Asker): boolean {
   const agents = months[monthOf(at)]?.agents ?? {};
   return own(agents, agent) !== undefined || Object.keys(agents).length < MAX_AGENTS;
 }
 
-/** Opens the accounts that a call needs, and notes that its ticket has asked. */
+/** Creates the accounts that a call needs, and records the time of the ticket's request. */
 export function openAccounts(books: Books, asker: Asker): Books {
   const { ticket, agent, at } = asker;
   const month = books.months[monthOf(at)] ?? EMPTY_MONTH;
@@ -151,7 +160,7 @@ export function openAccounts(books: Books, asker: Asker): Books {
   };
 }
 
-/** Adds to all accounts of a reservation. */
+/** Adds amounts to all accounts of a reservation. */
 export function book(books: Books, held: Held, by: { readonly spent: Micros; readonly reserved: Micros }): Books {
   const add = (account: Account): Account => ({
     ...account,
@@ -165,8 +174,8 @@ export function book(books: Books, held: Held, by: { readonly spent: Micros; rea
 }
 
 /**
- * Drops what is too old. Of too many tickets that one goes which has not asked for the longest time; never one with a
- * call that is open or unknown (`pinned`). Should it ask again, its account begins anew.
+ * Prunes old entries. If there are too many tickets, evicts the least recently active, but never one with an open or
+ * unknown call (`pinned`). An evicted ticket starts a new account on its next request.
  */
 export function pruneBooks(books: Books, { now, pinned }: { now: Instant; pinned: ReadonlySet<string> }): Books {
   const last = monthBefore(monthOf(now));

@@ -2,17 +2,17 @@ import { type Instant, instant } from '../ids.js';
 import { type Books, monthOf } from './budget-books.js';
 import type { Micros } from './money.js';
 
-/**
- * What the month will have cost at its end if it goes on like the last days: what is spent and reserved, and for the
- * time that is left the mean of a day.
- */
+/** Projected cost of the month: the amount spent and reserved, plus the recent daily mean for the remaining time. */
 export interface Forecast {
   readonly micros: Micros;
-  /** Mean of a day over `overDays`. */
+  /** Mean daily cost over `overDays`. */
   readonly perDayMicros: Micros;
-  /** From the first day with a paid call, at most the last seven, to now; at least one day. */
+  /**
+   * Length of the averaging period, from the first day with a paid call in the last seven days until now. It is at
+   * least one day.
+   */
   readonly overDays: number;
-  /** Until the month ends. */
+  /** Days until the end of the month. */
   readonly daysLeft: number;
 }
 

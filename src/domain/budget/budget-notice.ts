@@ -2,22 +2,22 @@ import { accountOf, type Books, changeAccount, type Scope } from './budget-books
 import { type Ceilings, ceilingOf, isWarning, nameOf } from './ceilings.js';
 import { dollars } from './money.js';
 
-/** What a person is told of the budget. */
+/** A budget notification. */
 export interface BudgetNotice {
   readonly kind: 'warning' | 'reached' | 'overrun';
-  /** A sentence. */
+  /** The message, as a complete sentence. */
   readonly text: string;
 }
 
-/** Books in which is noted what was told, so that it is told once. */
+/** Notices to send, and ledger totals that record them so that each is sent only once. */
 export interface Told {
   readonly books: Books;
   readonly notices: readonly BudgetNotice[];
 }
 
 /**
- * Warns of each account that has spent its part of the ceiling: once in its life (of a month, a month's agent, a
- * ticket), and again only if the ceiling was raised since. That it is reached, once told, is warning enough.
+ * Warns about each account that has reached its warning threshold. A month, agent or ticket account is warned once, and
+ * again only if its ceiling is raised. No warning follows a notice that the ceiling was reached.
  */
 export const warn = (books: Books, scopes: readonly Scope[], ceilings: Ceilings): Told =>
   scopes.reduce<Told>((told, scope) => warnOf(told, scope, ceilings), { books, notices: [] });
@@ -36,8 +36,8 @@ function warnOf(told: Told, scope: Scope, ceilings: Ceilings): Told {
 }
 
 /**
- * Notes that a call was refused by this account's ceiling, and tells it once, as with warnings. An agent without an
- * account is not told of: its tickets say it.
+ * Records that this account's ceiling refused a call, and notifies once, as with warnings. There is no notice for an
+ * agent without an account, because its tickets show the refusal.
  */
 export function tellReached(
   books: Books,

@@ -5,45 +5,45 @@ import { type BudgetState, type Ceilings, ceilingOf, stateOf } from './ceilings.
 import { EMPTY_LEDGER, type Ledger, type LedgerCounts } from './ledger-state.js';
 import type { Micros } from './money.js';
 
-/** One account, and what its ceiling leaves. */
+/** One account and its remaining budget. */
 export interface AccountView {
   readonly spentMicros: Micros;
   readonly reservedMicros: Micros;
-  /** `null`: it has no ceiling of its own. */
+  /** `null` if the account has no ceiling of its own. */
   readonly ceilingMicros: Micros | null;
   /** Never negative. */
   readonly leftMicros: Micros | null;
   readonly state: BudgetState;
 }
 
-/** The budget at one moment, under the ceilings that are in force; what screens and metrics show. */
+/** A snapshot of the budget under the current ceilings, for CLI output and metrics. */
 export interface BudgetView {
   readonly at: Instant;
-  /** `2026-11`, UTC. */
+  /** The month in UTC, such as `2026-11`. */
   readonly month: string;
   readonly total: AccountView & {
     readonly calls: number;
     readonly refused: number;
-    /** Calls of this month that count at their worst case, because their answer was lost. */
+    /** Number of this month's calls that are charged at their worst-case cost, because their response was lost. */
     readonly unknown: number;
     readonly overruns: number;
   };
   readonly forecast: Forecast;
-  /** By name: those with a ceiling, and those that spent something this month. */
+  /** Agents that have a ceiling or have spent something this month, sorted by name. */
   readonly agents: readonly (AccountView & { readonly agent: string })[];
-  /** Over their whole life; the twenty that cost most. */
+  /** The twenty most expensive tickets, with lifetime totals. */
   readonly tickets: readonly (AccountView & { readonly ticket: string; readonly lastAskedAt: Instant })[];
-  /** Of this month. */
+  /** Daily spending for this month. */
   readonly days: readonly { readonly day: string; readonly spentMicros: Micros }[];
-  /** The last twelve. */
+  /** The last twelve months. */
   readonly months: readonly { readonly month: string; readonly spentMicros: Micros; readonly calls: number }[];
-  /** Since the ledger began. */
+  /** Counts since the ledger was created. */
   readonly counts: LedgerCounts;
 }
 
 const TICKETS_SHOWN = 20;
 
-/** `null` is the ledger of an instance in which no paid call was ever asked for. */
+/** Builds a budget snapshot. `ledger` is `null` if the instance has never requested a paid call. */
 export function viewBudget(ledger: Ledger | null, ceilings: Ceilings, now: Instant): BudgetView {
   const { books, counts } = ledger ?? EMPTY_LEDGER;
   const month = monthOf(now);

@@ -2,22 +2,22 @@ import { type Account, MAX_AGENTS, own, type Scope } from './budget-books.js';
 import { dollars, type Micros, microsOf } from './money.js';
 import { AGENT_NAME, isFields } from './reservation.js';
 
-/** What paid calls may cost; from policies/budget.yaml. */
+/** Spending limits for paid calls, from policies/budget.yaml. */
 export interface Ceilings {
-  /** All calls of one calendar month (UTC), in dollars. */
+  /** Limit for all calls in one calendar month (UTC), in dollars. */
   readonly monthUsd: number;
-  /** The same for one agent. An agent that is not named is bounded by the month alone. */
+  /** Monthly limit per agent. An unlisted agent has no limit of its own and is bound by the monthly total. */
   readonly agents: Readonly<Record<string, number>>;
-  /** One ticket, over its whole life, in dollars. */
+  /** Lifetime limit for one ticket, in dollars. */
   readonly ticketUsd: number;
-  /** The part of a ceiling at which a person is told, above 0 and at most 1. */
+  /** Fraction of a ceiling at which a warning is sent. It is above 0 and at most 1. */
   readonly warnAt: number;
 }
 
-/** A million dollars: more is a mistake. */
+/** Maximum ceiling. Anything above a million dollars is treated as a mistake. */
 export const MOST_USD = 1e6;
 
-/** The ceiling of an account; `null` when it has none of its own. */
+/** Returns an account's ceiling, or `null` if it has none of its own. */
 export function ceilingOf(scope: Scope, ceilings: Ceilings): Micros | null {
   switch (scope.kind) {
     case 'month':
@@ -31,7 +31,7 @@ export function ceilingOf(scope: Scope, ceilings: Ceilings): Micros | null {
   }
 }
 
-/** Whose ceiling it is, for people. */
+/** Returns an account's display name. */
 export function nameOf(scope: Scope): string {
   switch (scope.kind) {
     case 'month':
@@ -43,7 +43,7 @@ export function nameOf(scope: Scope): string {
   }
 }
 
-/** Why a call is refused: the ceiling, what is spent and reserved, what was asked for. */
+/** Explains a refused call, giving the ceiling and the amounts spent, reserved and requested. */
 export const refusalOf = ({
   scope,
   account,
@@ -60,9 +60,9 @@ export const refusalOf = ({
 
 export type BudgetState =
   | 'open'
-  /** The part of the ceiling at which a person is told is spent. */
+  /** Spending has reached the warning threshold. */
   | 'warned'
-  /** The last call that was asked for did not fit, or nothing is left: paid calls are refused. */
+  /** Paid calls are being refused, because the last request did not fit or nothing is left. */
   | 'reached';
 
 export function stateOf(account: Account, ceiling: Micros | null, warnAt: number): BudgetState {
@@ -72,11 +72,14 @@ export function stateOf(account: Account, ceiling: Micros | null, warnAt: number
   return isWarning(account, ceiling, warnAt) ? 'warned' : 'open';
 }
 
-/** What is only reserved does not count here: worst cases are several times what a call costs. */
+/**
+ * Checks whether spending has reached the warning threshold. Reservations do not count, because worst-case estimates
+ * are several times the actual cost.
+ */
 export const isWarning = ({ spent }: Account, ceiling: Micros, warnAt: number): boolean =>
   ceiling > 0 && spent >= warnAt * ceiling;
 
-/** What is wrong with the form of ceilings, as a sentence; `null` when nothing is. */
+/** Validates the shape of the ceilings. Returns an error message, or `null` if they are valid. */
 export function faultOfCeilings(given: unknown): string | null {
   if (!isFields(given)) return '`ceilings` is a mapping';
   const { monthUsd, ticketUsd, agents, warnAt } = given;

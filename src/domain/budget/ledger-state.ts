@@ -5,20 +5,20 @@ import type { Ceilings } from './ceilings.js';
 import type { CeilingKind, ReserveAnswer } from './reservation.js';
 
 /**
- * The money of one instance. Everything in it is bounded, so that it can be carried through continue-as-new for ever:
- * at most 100 KiB as JSON, whatever is asked of it.
+ * The spending ledger of one instance. It never exceeds 100 KiB as JSON, so it can be carried through continue-as-new
+ * indefinitely.
  */
 export interface Ledger {
   readonly books: Books;
-  /** Granted and not settled, the oldest first. */
+  /** Reservations that are granted but not settled, oldest first. */
   readonly open: readonly Held[];
-  /** Counted as spent at their worst case, because nobody knows better; a settlement still corrects them. */
+  /** Calls with an unknown outcome, charged at their worst-case cost. A later settlement still corrects them. */
   readonly unknown: readonly Held[];
-  /** Ids that were granted and settled for good. */
+  /** IDs of reservations that were granted and finally settled. */
   readonly done: readonly string[];
   readonly refused: readonly Refused[];
   readonly counts: LedgerCounts;
-  /** Those of the last reservation; `null` before the first. */
+  /** The ceilings used for the last reservation, or `null` before the first. */
   readonly ceilings: Ceilings | null;
 }
 
@@ -28,14 +28,14 @@ export interface Refused {
   readonly reason: string;
 }
 
-/** Since the ledger began. They only grow. */
+/** Monotonic counters since the ledger was created. */
 export interface LedgerCounts {
   readonly granted: number;
   readonly refused: Readonly<Record<CeilingKind, number>>;
   readonly lost: number;
   readonly found: number;
   readonly overruns: number;
-  /** Settlements of ids that are not known, or not any more: they change nothing. */
+  /** Settlements for unknown or evicted IDs, which have no effect. */
   readonly strays: number;
 }
 
@@ -51,11 +51,11 @@ export const EMPTY_LEDGER: Ledger = {
 
 export interface Changed {
   readonly ledger: Ledger;
-  /** To be told to a person. */
+  /** Notifications to send. */
   readonly notices: readonly BudgetNotice[];
 }
 
-/** What an id that is remembered was answered; `null` for another. */
+/** Returns the original response for a known reservation ID, or `null` for an unknown one. */
 export function firstAnswer({ open, unknown, done, refused }: Ledger, id: string): ReserveAnswer | null {
   const refusal = refused.find((one) => one.id === id);
   if (refusal) return { granted: false, ceiling: refusal.ceiling, reason: refusal.reason };
@@ -65,7 +65,7 @@ export function firstAnswer({ open, unknown, done, refused }: Ledger, id: string
 
 type Counted = Omit<LedgerCounts, 'refused'>;
 
-/** Adds to the counts since the ledger began. */
+/** Increments the ledger's lifetime counters. */
 export function count(ledger: Ledger, by: Partial<Counted>): Ledger {
   const entries = Object.entries(by) as [keyof Counted, number][];
   const added = Object.fromEntries(entries.map(([name, more]) => [name, ledger.counts[name] + more]));
@@ -74,7 +74,7 @@ export function count(ledger: Ledger, by: Partial<Counted>): Ledger {
 
 type MonthCount = 'calls' | 'refused' | 'lost' | 'found' | 'overruns';
 
-/** Adds to the counts of a month. */
+/** Increments a month's counters. */
 export function countInMonth(books: Books, at: Instant, by: Partial<Record<MonthCount, number>>): Books {
   const entries = Object.entries(by) as [MonthCount, number][];
   return changeMonth(books, monthOf(at), (month: MonthBook) => ({

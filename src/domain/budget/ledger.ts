@@ -18,16 +18,24 @@ import { type Changed, count, countInMonth, firstAnswer, type Ledger } from './l
 import { dollars, type Micros } from './money.js';
 import type { Reservation, ReserveAnswer, Settlement } from './reservation.js';
 
-/** A paid call takes minutes at most (`callTimeout` of the models): whoever has not settled by now never will. */
+/**
+ * Time after which an unsettled reservation is considered abandoned. A paid call takes minutes at most (the models'
+ * `callTimeout`).
+ */
 export const EXPIRY_MS = 20 * 60_000;
 
-/** Bounds of what is remembered. The oldest goes first: from open to unknown, from unknown to done, from done for good. */
+/**
+ * Size limits for each list. On overflow, the oldest entry moves from open to unknown, then to done, and is then
+ * dropped.
+ */
 const MOST = { open: 64, unknown: 32, done: 240, refused: 32 } as const;
 
 /**
- * Grants a reservation if the month, the agent and the ticket can each bear its worst case on top of what is spent and
- * reserved. Asking again with an id that is remembered gets the first answer and changes nothing, also after it was
- * settled. A forgotten id is decided anew, which can only count a call twice, never not at all.
+ * Grants a reservation if its worst-case cost fits the month's, agent's and ticket's ceilings on top of what is spent
+ * and reserved.
+ *
+ * Idempotent for known IDs, even after settlement. An evicted ID is evaluated again, which may count a call twice but
+ * never misses one.
  */
 export function reserve(
   ledger: Ledger,
@@ -54,8 +62,8 @@ export function reserve(
 }
 
 /**
- * Books what became of a call, in the month in which it was reserved. What was settled for good stays; what is unknown
- * is corrected by the first settlement that knows. Above its reservation it is booked all the same, and told.
+ * Records a call's outcome in the month of its reservation. A final settlement never changes. An unknown outcome is
+ * corrected by the first definite settlement. A cost above the reservation is still recorded, and triggers a notice.
  */
 export function settle(ledger: Ledger, settlement: Settlement, now: Instant): Changed {
   const expired = expire(ledger, now);
@@ -69,7 +77,7 @@ export function settle(ledger: Ledger, settlement: Settlement, now: Instant): Ch
   return { ledger: bounded(done, now), notices: [...expired.notices, ...settled.notices, ...notices] };
 }
 
-/** Counts as spent, at their worst case, all calls that nobody settled in time. */
+/** Charges the worst-case cost for all calls that were not settled in time. */
 export function expire(ledger: Ledger, now: Instant): Changed {
   const latest = instant(Date.parse(now) - EXPIRY_MS);
   const late = ledger.open.filter(({ at }) => at <= latest);
@@ -77,7 +85,7 @@ export function expire(ledger: Ledger, now: Instant): Changed {
   return bound(warned(late.reduce(lose, ledger), late, now), now);
 }
 
-/** When `expire` has something to do next; `null` while nothing is open. */
+/** Returns the time at which the next reservation expires, or `null` if none is open. */
 export function nextExpiry({ open: [oldest] }: Ledger): Instant | null {
   return oldest ? instant(Date.parse(oldest.at) + EXPIRY_MS) : null;
 }
@@ -140,7 +148,7 @@ function settleLost(ledger: Ledger, held: Held, { outcome }: Settlement): Change
   return finish(found, held, { spent: spent - held.micros, reserved: 0 });
 }
 
-/** Nobody knows whether it was paid for. */
+/** Charges a call at its worst-case cost, because it is unknown whether it was billed. */
 function lose(ledger: Ledger, held: Held): Ledger {
   const booked = book(ledger.books, held, { spent: held.micros, reserved: -held.micros });
   return count(
@@ -154,7 +162,10 @@ function lose(ledger: Ledger, held: Held): Ledger {
   );
 }
 
-/** Settled for good. Both changes together are what the call cost beyond its reservation, should they be above zero. */
+/**
+ * Settles a call permanently. If the two changes sum to more than zero, the call exceeded its reservation by that
+ * amount.
+ */
 function finish(ledger: Ledger, held: Held, by: { readonly spent: Micros; readonly reserved: Micros }): Changed {
   const done = { ...ledger, books: book(ledger.books, held, by), done: [...ledger.done, held.id] };
   const excess = by.spent + by.reserved;
@@ -166,7 +177,7 @@ function finish(ledger: Ledger, held: Held, by: { readonly spent: Micros; readon
   return { ledger: counted, notices: isFirst ? [{ kind: 'overrun', text }] : [] };
 }
 
-/** Only accounts that still count warn: those of past months do not. */
+/** Issues warnings for the affected accounts, except those of past months. */
 function warned(ledger: Ledger, touched: readonly Held[], now: Instant): Changed {
   if (!ledger.ceilings) return { ledger, notices: [] };
   const scopes = touched.flatMap(scopesOf).filter((scope) => scope.kind === 'ticket' || scope.month === monthOf(now));

@@ -1,14 +1,14 @@
 import type { TicketId } from '../ids.js';
 import type { Micros } from './money.js';
 
-/** Asked for before every paid call, at its worst case. */
+/** A reservation of the worst-case cost, requested before every paid call. */
 export interface Reservation {
-  /** Run of the ticket's workflow, turn, try and number of the call: `<run>.3.1.2`. */
+  /** The ticket's workflow run, turn, attempt and call number, such as `<run>.3.1.2`. */
   readonly id: string;
   readonly ticket: TicketId;
   readonly agent: string;
   readonly model: string;
-  /** Worst case in millionths of a dollar, a whole number. */
+  /** Worst-case cost in millionths of a dollar, as an integer. */
   readonly micros: Micros;
 }
 
@@ -16,12 +16,16 @@ export type CeilingKind = 'month' | 'agent' | 'ticket';
 
 export type ReserveAnswer =
   | { readonly granted: true }
-  /** `reason` is a sentence for people: which ceiling, what is spent, what was asked for. */
+  /** `reason` is a readable sentence that gives the ceiling and the amounts spent and requested. */
   | { readonly granted: false; readonly ceiling: CeilingKind; readonly reason: string };
 
 /**
- * What became of a reserved call. `used`: the API told its usage. `released`: it was refused or never reached the API,
- * so nothing is owed. `unknown`: it may have been paid for (a time-out, a cut answer) and counts at its worst case.
+ * The outcome of a reserved call.
+ *
+ * - `used`: the API reported its usage.
+ * - `released`: the call was rejected or never reached the API, so it cost nothing.
+ * - `unknown`: the call may have been billed, as after a timeout or a truncated response, and is charged at its
+ *   worst-case cost.
  */
 export interface Settlement {
   readonly id: string;
@@ -32,8 +36,8 @@ export interface Settlement {
 }
 
 /**
- * The right to make paid calls, asked of the budget. Both are carried out once however often they are sent: a repeated
- * request gets the first answer. Throws `MEDIC_BUDGET_UNREACHABLE` when the budget does not answer; then nothing may be
+ * The interface for reserving and settling paid calls. Both operations are idempotent, so a repeated request gets the
+ * first response. Throws `MEDIC_BUDGET_UNREACHABLE` if the budget is not responding, in which case nothing may be
  * spent.
  */
 export interface BudgetPort {
@@ -41,17 +45,17 @@ export interface BudgetPort {
   settle(settlement: Settlement): Promise<void>;
 }
 
-/** Names are kept in the ledger, whose size is bounded; a model's is not kept. */
+/** Names have length limits, because they are stored in the size-bounded ledger. The model name is not stored. */
 const ID = /^[\w.-]{1,64}$/;
 const TICKET = /^(?=.{1,40}$)[a-z][a-z0-9-]*\/[1-9][0-9]*$/;
 export const AGENT_NAME = /^(?=.{1,40}$)[a-z][a-z0-9-]*$/;
 const MODEL = /^[\w.:@/-]{1,100}$/;
-/** A million dollars: more is a mistake of the caller. */
+/** Maximum amount. Anything above a million dollars is a caller error. */
 const MOST_MICROS = 1e12;
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** What is wrong with the form of a reservation, as a sentence; `null` when nothing is. */
+/** Validates the shape of a reservation. Returns an error message, or `null` if it is valid. */
 export function faultOfReservation(given: unknown): string | null {
   if (!isFields(given)) return 'a reservation is a mapping';
   if (!matches(given.id, ID)) return '`id` is 1 to 64 letters, digits, `.`, `_` and `-`';
@@ -61,7 +65,7 @@ export function faultOfReservation(given: unknown): string | null {
   return isMoney(given.micros) ? null : '`micros` is a whole number of millionths of a dollar, from 0';
 }
 
-/** What is wrong with the form of a settlement, as a sentence; `null` when nothing is. */
+/** Validates the shape of a settlement. Returns an error message, or `null` if it is valid. */
 export function faultOfSettlement(given: unknown): string | null {
   if (!isFields(given)) return 'a settlement is a mapping';
   if (!matches(given.id, ID)) return '`id` is 1 to 64 letters, digits, `.`, `_` and `-`';

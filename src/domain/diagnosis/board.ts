@@ -3,26 +3,32 @@ import { hypothesisId } from '../ids.js';
 import { type Cause, causeName } from './cause.js';
 import type { Hypothesis, HypothesisStatus, HypothesisUpdate } from './hypothesis.js';
 
-/** More than that is no investigation any more, and every digest carries the whole board. */
+/**
+ * Maximum number of hypotheses. More would be an unfocused investigation, and every reasoner input includes them all.
+ */
 export const MAX_HYPOTHESES = 20;
 
 export interface BoardContext {
   readonly turn: number;
-  /** Evidence that the ticket has. */
+  /** IDs of the ticket's evidence. */
   readonly known: ReadonlySet<EvidenceId>;
 }
 
-/** What became of the updates of one thought. */
+/** The result of applying one reasoner result's hypothesis updates. */
 export interface BoardChange {
   readonly board: readonly Hypothesis[];
-  /** Why updates were not applied, in words for the reasoner, each reason once; their hypotheses stand as before. */
+  /**
+   * Messages for the reasoner about rejected updates, one per distinct reason. The affected hypotheses are unchanged.
+   */
   readonly refused: readonly string[];
 }
 
 /**
- * Applies what a reasoner said. Confidence history only grows. An update that cites evidence the ticket does not have, or
- * a verdict without evidence on its side, is not applied, so nothing on the board can rest on what was never seen.
- * `confirmed` is what a proof says ({@link confirmCause}); of a reasoner it counts as `supported`.
+ * Applies a reasoner's hypothesis updates. Confidence history is append-only.
+ *
+ * An update is rejected if it cites evidence that the ticket does not have, or gives a verdict without supporting
+ * evidence. No hypothesis can therefore rest on something that was never observed. Only verification can set
+ * `confirmed` ({@link confirmCause}). From a reasoner, it counts as `supported`.
  */
 export function updateBoard(
   board: readonly Hypothesis[],
@@ -39,7 +45,7 @@ export function updateBoard(
   return { board: change.board, refused };
 }
 
-/** `refused`: names by the reason that they share. */
+/** `refused` groups the rejected cause names by reason. */
 interface Applied {
   readonly board: readonly Hypothesis[];
   readonly refused: ReadonlyMap<string, readonly string[]>;
@@ -66,7 +72,10 @@ function applyOne({ board, refused }: Applied, update: HypothesisUpdate, { turn,
 
 const FULL = `there are ${MAX_HYPOTHESES} hypotheses already`;
 
-/** A hypothesis may be opened, or taken back to open, on no evidence; it may not be decided on none. */
+/**
+ * Returns the reason to reject an update, or `null`. Opening or reopening a hypothesis needs no evidence, but
+ * supporting or refuting it does.
+ */
 function whyNot(update: HypothesisUpdate, known: ReadonlySet<EvidenceId>): string | null {
   const unknown = distinct([...update.for, ...update.against]).filter((id) => !known.has(id));
   if (unknown.length > 0) return `it cites evidence that does not exist: ${unknown.join(', ')}`;
@@ -87,7 +96,7 @@ const distinct = (ids: readonly EvidenceId[]): EvidenceId[] => [...new Set(ids)]
 
 const clamp = (value: number): number => Math.min(1, Math.max(0, Number.isFinite(value) ? value : 0));
 
-/** What a healthy proof says of the cause that was cured. Its confidence stays what the reasoner believed. */
+/** Marks the repaired cause as confirmed after successful verification. The reasoner's confidence is left unchanged. */
 export function confirmCause(
   board: readonly Hypothesis[],
   cause: Cause,
@@ -102,11 +111,17 @@ export function confirmCause(
 
 export const confidenceOf = (hypothesis: Hypothesis): number => hypothesis.confidence.at(-1)?.value ?? 0;
 
-/** Something comes and goes: that nothing is violated now does not mean that it is over. */
+/**
+ * Checks for a possible intermittent cause, in which case having no violations now does not mean that the problem is
+ * over.
+ */
 export const mayReturn = (board: readonly Hypothesis[]): boolean =>
   board.some(({ status, returnsWithinMs }) => status !== 'refuted' && returnsWithinMs !== undefined);
 
-/** The hypothesis that leads: confirmed before supported before open, then by confidence; never a refuted one. */
+/**
+ * Returns the leading hypothesis, ranked by status (confirmed, supported, open) and then by confidence. Never returns a
+ * refuted one.
+ */
 export function leading(board: readonly Hypothesis[]): Hypothesis | null {
   const rank = { confirmed: 0, supported: 1, open: 2, refuted: 3 } as const;
   const [first] = [...board].sort(

@@ -1,13 +1,16 @@
 import type { Target } from '../ids.js';
 
-/** What is wrong with what. `class` comes from the subject's closed list; `other` can never be proven gone. */
+/**
+ * A failure class and its target. `class` comes from the subject's fixed list. The class `other` can never be verified
+ * as fixed.
+ */
 export interface Cause {
   readonly class: string;
   readonly target: Target;
 }
 
-/** A revision that was deployed does not work; its target is the revision. */
+/** Cause class for a deployed revision that does not work. Its target is the revision. */
 export const BAD_DEPLOY = 'bad-deploy';
 
-/** `process-dead/tikv-2`, as screens, search attributes and metrics show it. */
+/** Formats a cause for output, search attributes and metrics, such as `process-dead/tikv-2`. */
 export const causeName = (cause: Cause): string => `${cause.class}/${cause.target}`;

@@ -7,18 +7,18 @@ import type { NextStep } from './next-step.js';
 
 type Conclude = Extract<NextStep, { kind: 'conclude' }>;
 
-/** What a conclusion is checked against; nothing of it comes from the reasoner. */
+/** The facts that a conclusion is validated against. None of them come from the reasoner. */
 export interface Circumstances {
   readonly ticket: TicketId;
-  /** What the ticket is about; `null`: nothing declared. */
+  /** The ticket's target, or `null` if none was declared. */
   readonly target: Target | null;
   readonly evidence: readonly Evidence[];
   readonly firstActAt: Instant | null;
-  /** What is broken in this turn's picture, without any grace. */
+  /** Violations in this turn's cluster state, ignoring grace periods. */
   readonly broken: readonly Violation[];
-  /** Invariants that this picture could not judge. */
+  /** Health checks that had no result in this cluster state. */
   readonly unknown: readonly string[];
-  /** What code recognised in this picture. */
+  /** Expected conditions that code recognised in this cluster state. */
   readonly expected: readonly Expectation[];
   /** The other open tickets of the subject. */
   readonly others: readonly OtherTicket[];
@@ -26,15 +26,15 @@ export interface Circumstances {
 
 export type Weighed =
   | { readonly accepted: true; readonly because: string }
-  /** In words for the reasoner. */
+  /** `reason` is a message for the reasoner. */
   | { readonly accepted: false; readonly reason: string };
 
 /**
- * May the ticket end without a repair? A claim closes nothing: each kind is accepted only when code sees for itself what
- * it says, and after an act only a proof ends a ticket. All that speaks against it is said at once.
+ * Checks whether the ticket may close without a repair. A conclusion is accepted only if code confirms it
+ * independently. After an action, only verification can close the ticket. All objections are returned together.
  */
 export function weighConclusion(step: Conclude, seen: Circumstances): Weighed {
-  // What is broken is no reason any more where only a proof can end it.
+  // Current violations are irrelevant once only verification can close the ticket.
   if (seen.firstActAt) return refuse([...groundless(step, seen.evidence), ACTED]);
   const kind = weighKind(step, seen);
   const reasons = [...groundless(step, seen.evidence), ...(kind.accepted ? [] : [kind.reason])];
@@ -72,7 +72,9 @@ function whenCalm({ broken, unknown }: Circumstances, claim: string, advice: str
   return accept('all checks that file tickets hold in the fresh cluster state');
 }
 
-/** What is critical is never as it should be, whoever asked for what led to it. */
+/**
+ * Validates an `expected` conclusion. A critical violation is never expected, even if an operator's action caused it.
+ */
 function weighExpected({ expectation }: Conclude, { broken, expected, target }: Circumstances): Weighed {
   if (!expectation) return refuse(['`expected` must say which expectation: planned-stop, cold-start or even-by-score']);
   const recognised = expected.filter(({ kind }) => kind === expectation);
@@ -83,13 +85,16 @@ function weighExpected({ expectation }: Conclude, { broken, expected, target }: 
   const reasons = [
     ...(own ? [] : [`not expected: the cluster state shows no ${expectation}${target ? ` of ${target}` : ''}`]),
     ...(critical.length > 0 ? [`not expected, it is critical: ${messages(critical)}`] : []),
-    // Where nothing was recognised, it explains nothing.
+    // Report unexplained violations only if an expected condition was recognised.
     ...(own && beyond.length > 0 ? [`${expectation} does not explain: ${messages(beyond)}`] : []),
   ];
   return own && reasons.length === 0 ? accept(`${expectation}: ${own.reason}`) : refuse(reasons);
 }
 
-/** Only of an older ticket, so that two cannot close as duplicates of each other. */
+/**
+ * Validates a `duplicate` conclusion. The other ticket must be older, so that two tickets cannot close as duplicates of
+ * each other.
+ */
 function weighDuplicate({ of }: Conclude, { ticket, target, others }: Circumstances): Weighed {
   if (!of) return refuse(['`duplicate` must name the other ticket']);
   const other = others.find((one) => one.ticket === of && one.ticket !== ticket);

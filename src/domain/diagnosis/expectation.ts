@@ -1,16 +1,19 @@
 import type { Target } from '../ids.js';
 
 /**
- * Why something that looks wrong is as it should be: a person stopped it; a PD that started cold schedules nothing yet;
- * counts are uneven because what is balanced, the scores, is equal.
+ * The reason that an apparent fault is expected.
+ *
+ * - `planned-stop`: an operator stopped the node.
+ * - `cold-start`: PD is not scheduling yet after a cold start.
+ * - `even-by-score`: counts are uneven, but the scores that PD balances are equal.
  */
 export type ExpectationKind = 'planned-stop' | 'cold-start' | 'even-by-score';
 
-/** Recognised by code in a picture; a reasoner can only refer to it. */
+/** An expected condition that code recognised in the cluster state. A reasoner can only refer to one. */
 export interface Expectation {
   readonly kind: ExpectationKind;
-  /** What is as it should be; `null`: it concerns no member, so it explains no violation that has a target. */
+  /** The affected member. If `null`, the condition concerns no member and explains no targeted violation. */
   readonly target: Target | null;
-  /** What in the picture says so, one line. */
+  /** The supporting facts from the cluster state, in one line. */
   readonly reason: string;
 }

@@ -3,23 +3,23 @@ import type { Cause } from './cause.js';
 
 export type HypothesisStatus = 'open' | 'supported' | 'refuted' | 'confirmed';
 
-/** A claim that names a cause, with everything that speaks for and against it. */
+/** A claim about a cause, with the evidence for and against it. */
 export interface Hypothesis {
   readonly id: HypothesisId;
   readonly claim: string;
   readonly cause: Cause;
   readonly status: HypothesisStatus;
-  /** 0 to 1; append-only, the last one counts. */
+  /** Append-only history of values from 0 to 1. The last one is current. */
   readonly confidence: readonly { readonly turn: number; readonly value: number }[];
   readonly for: readonly EvidenceId[];
   readonly against: readonly EvidenceId[];
-  /** Why it has its present status, one line. */
+  /** The reason for the current status, in one line. */
   readonly because: string;
-  /** Its symptom may stay away for so long and be back. */
+  /** For an intermittent cause, the time for which its symptom may disappear before returning. */
   readonly returnsWithinMs?: number;
 }
 
-/** What a reasoner says about a hypothesis in one turn. A cause that is not on the board yet opens a hypothesis. */
+/** A reasoner's update to a hypothesis in one turn. A new cause creates a new hypothesis. */
 export interface HypothesisUpdate {
   readonly cause: Cause;
   readonly claim: string;

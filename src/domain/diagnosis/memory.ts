@@ -1,81 +1,87 @@
 import type { Instant } from '../ids.js';
 import { type Cause, causeName } from './cause.js';
 
-/** An earlier incident or a runbook that may be about the same: what a ticket carries of it. */
+/** The summary that a ticket stores of a possibly related incident or runbook. */
 export interface Hit {
-  /** Its file below the folder of knowledge, without the ending; verbs take it. */
+  /** Path within the knowledge folder, without the extension. Commands accept it as the document's name. */
   readonly name: string;
   readonly title: string;
-  /** `null`: nobody wrote when it was. */
+  /** `null` if the document has no date. */
   readonly at: Instant | null;
-  /** `4 days ago`, as it was when it was looked up. */
+  /** Age at the time of the lookup, such as `4 days ago`. */
   readonly age: string;
-  /** How it ended, as it was written; empty: nobody wrote it. */
+  /** The outcome as written, or empty if none was recorded. */
   readonly outcome: string;
-  /** `process-dead/tikv-2`, or as people wrote it; empty: none is named. */
+  /** The cause, such as `process-dead/tikv-2` or free text. Empty if none is named. */
   readonly cause: string;
-  /** Why it was found: `the same symptom on the same node`. */
+  /** The reason that it matched, such as `the same symptom on the same node`. */
   readonly because: string;
-  /** Who or what speaks against it; absent: nothing does. */
+  /** The person or source that contradicts the document, if any. */
   readonly contradicted?: string;
-  /** What Medic had taken for the cause before a person wrote another one. */
+  /** Medic's original diagnosis, if a user has corrected the cause. */
   readonly corrected?: string;
   readonly excerpt: string;
 }
 
-/** A cause that was proven again and again. */
+/** A cause that has been confirmed repeatedly. */
 export interface Recurrence {
   readonly cause: Cause;
-  /** Where it was proven within the week, the oldest first. */
+  /** The documents in which it was confirmed in the last week, oldest first. */
   readonly names: readonly string[];
-  /** Actions that cured it each time, and did not last. */
+  /** Actions that repaired it each time, but only temporarily. */
   readonly cures: readonly string[];
 }
 
-/** A setting that is not as the service is shipped. */
+/** A setting that differs from the service's default. */
 export interface OddSetting {
   readonly name: string;
   readonly value: string;
   readonly shipped: string;
-  /** Since when, by whom and why, as far as anybody knows; absent: nobody does. */
+  /** When, by whom and why it was changed, if known. */
   readonly history?: string;
 }
 
-/** What was known of a ticket when it was filed; bounded, and data: it proves nothing. */
+/**
+ * Background knowledge looked up when a ticket was opened. It is bounded in size, and is context rather than evidence.
+ */
 export interface Recollection {
-  /** The most telling first. */
+  /** Matches, most relevant first. */
   readonly hits: readonly Hit[];
-  /** The class of the cause that incidents with this symptom were proven to have; absent: none, or they differ. */
+  /** The confirmed cause class of past incidents with this symptom. Omitted if there are none or they disagree. */
   readonly likely?: string;
   readonly recurring: readonly Recurrence[];
   readonly settings: readonly OddSetting[];
 }
 
-/** What became of the draft of a post-mortem. */
+/** The result of drafting a post-mortem. */
 export interface Drafted {
-  /** `null`: none was written. */
+  /** `null` if no file was written. */
   readonly file: string | null;
-  /** What a person should know of it; empty: nothing. */
+  /** A note for the user, or an empty string. */
   readonly note: string;
 }
 
 export const NOTHING_KNOWN: Recollection = { hits: [], recurring: [], settings: [] };
 
-/** So often within {@link RECURRENCE_DAYS} a cause was cured; the next time asks for another cure. */
+/** Number of repairs of a cause within {@link RECURRENCE_DAYS} after which a different repair should be considered. */
 export const RECURS_AFTER = 3;
 export const RECURRENCE_DAYS = 7;
 
 export const knowsNothing = ({ hits, recurring, settings }: Recollection): boolean =>
   hits.length + recurring.length + settings.length === 0;
 
-/** `for the 4th time within 7 days: process-dead/tikv-2 (a, b, c)`; it is the same again only if the evidence says so. */
+/**
+ * Describes how often a cause was recently confirmed. The wording is conditional, because only evidence can show that
+ * this is the same cause.
+ */
 export const recurrenceWords = ({ cause, names }: Recurrence): string =>
   `${causeName(cause)} was proven ${names.length} times within ${RECURRENCE_DAYS} days (${names.slice(-RECURS_AFTER).join(', ')}): if it is that again, it is number ${names.length + 1}`;
 
 /**
- * Why a person has to decide on a cure that did not last; `null`: it did, or it is another one.
+ * Explains why a repair that did not last needs a person's decision. Returns `null` if it did last or the plan uses
+ * another repair.
  *
- * @param actions - what the plan consists of; `null` for a call of its own
+ * @param actions - The plan's actions, with `null` for a custom call.
  */
 export function whyAnotherCure(
   memory: Recollection | undefined,
@@ -93,7 +99,7 @@ function ordinal(number: number): string {
   return `${number}${ending && Math.floor(number / 10) % 10 !== 1 ? ending : 'th'}`;
 }
 
-/** All of it for a screen, a line each; what recurs first. */
+/** Formats the recalled knowledge, one item per line, with recurring causes first. */
 export function memoryLines({ hits, recurring, settings }: Recollection): string[] {
   return [...recurring.map(recurrenceWords), ...hits.map(hitWords), ...settings.map(settingWords)];
 }

@@ -5,15 +5,15 @@ import type { HypothesisUpdate } from './hypothesis.js';
 import type { Call } from './query.js';
 
 /**
- * Why nothing needs to be repaired: it is over by itself; it is as it should be; another ticket has it; the watching is
- * at fault, not what is watched. Each is checked by code before it ends a ticket.
+ * The reason that no repair is needed: the problem cleared by itself, is expected, is on another ticket, or is a fault
+ * in the monitoring. Code validates each conclusion before it closes a ticket.
  */
 export type Conclusion = 'transient' | 'expected' | 'duplicate' | 'monitoring-fault';
 
-/** Exactly one comes out of each turn of thinking. */
+/** The reasoner's decision. Each turn produces exactly one. */
 export type NextStep =
   | { readonly kind: 'look'; readonly why: string; readonly calls: readonly Call[] }
-  /** Only time can tell: nothing is asked until it is over, a person says something, or what is violated changes. */
+  /** Pauses queries until the time is up, a user sends a message, or the violations change. */
   | { readonly kind: 'wait'; readonly why: string; readonly forMs: number }
   | { readonly kind: 'propose'; readonly proposal: ProposalDraft }
   | { readonly kind: 'ask'; readonly question: string }
@@ -22,32 +22,32 @@ export type NextStep =
       readonly conclusion: Conclusion;
       readonly why: string;
       readonly evidence: readonly EvidenceId[];
-      /** Of `expected`: which one; code must have recognised it in this turn's picture. */
+      /** For `expected`, the expected condition. Code must have recognised it in this turn's cluster state. */
       readonly expectation?: ExpectationKind;
-      /** Of `duplicate`: the other ticket, open, older and about the same target. */
+      /** For `duplicate`, the other ticket. It must be open, be older and have the same target. */
       readonly of?: TicketId;
     }
   | { readonly kind: 'escalate'; readonly why: string };
 
-/** What a reasoner returns for one digest. */
+/** The reasoner's result for one input. */
 export interface Thought {
   readonly nextStep: NextStep;
   readonly hypotheses: readonly HypothesisUpdate[];
   readonly reasoner: string;
-  /** `null` for reasoners that are no model. */
+  /** `null` if the reasoner is not a model. */
   readonly model: string | null;
   readonly requestId: string | null;
   /** Hash of the prompt or of the rule set that produced it. */
   readonly promptSha: string;
-  /** Names and versions of the prompt files: `system@1 on-call-triage@2`; absent: there was none. */
+  /** Names and versions of the prompt files, such as `system@1 on-call-triage@2`. Omitted if no prompt was used. */
   readonly promptVersion?: string;
-  /** Over all calls, input with what the cache took and gave. */
+  /** Totals over all calls. Input tokens include cache reads and writes. */
   readonly usage: Usage;
-  /** Every call of a model that it took, tries that failed later included; absent: none was made. */
+  /** Every model call made, including those in attempts that later failed. Omitted if there were none. */
   readonly calls?: readonly ModelCall[];
-  /** What a person should know about how it came about: a model that failed, a ceiling, a summary of the context. */
+  /** Notes for the user, such as a failed model, a ceiling that was reached, or a summarised context. */
   readonly notes?: readonly string[];
-  /** Hash of the conversation so far in the evidence store, for the next turn; absent: there is none. */
+  /** Evidence store hash of the transcript so far, for the next turn. Omitted if there is none. */
   readonly transcript?: string;
 }
 
@@ -57,21 +57,21 @@ export interface Usage {
   readonly usd: number;
 }
 
-/** One paid call, as history keeps it. */
+/** One paid call, as stored in workflow history. */
 export interface ModelCall {
   readonly model: string;
   readonly requestId: string | null;
   readonly tokens: TokenCounts;
   readonly usd: number;
-  /** Day from which the prices hold that it was counted with: `2026-10-07`. */
+  /** Effective date of the prices used, such as `2026-10-07`. */
   readonly pricesOf: string;
   readonly promptSha: string;
   readonly durationMs: number;
-  /** Why the model stopped, in the API's word (`tool_use`, `max_tokens`, `refusal`); `null`: the answer never came. */
+  /** The API's stop reason (`tool_use`, `max_tokens`, `refusal`), or `null` if no response arrived. */
   readonly stop: string | null;
 }
 
-/** Tokens of one call as the API counts them: four numbers that do not overlap. */
+/** The API's token counts for one call. The four counts do not overlap. */
 export interface TokenCounts {
   readonly input: number;
   readonly output: number;
@@ -79,8 +79,8 @@ export interface TokenCounts {
   readonly cacheWrite: number;
 }
 
-/** One wait is no longer than that; a longer one is a person's to decide. */
+/** Maximum length of one wait. A longer wait needs a person's decision. */
 export const MAX_WAIT_MS = 10 * 60_000;
 
-/** At most this many calls in one look. */
+/** Maximum number of calls in one query step. */
 export const MAX_CALLS_PER_LOOK = 8;

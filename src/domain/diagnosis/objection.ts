@@ -1,15 +1,15 @@
 import type { NextStep } from './next-step.js';
 
-/** Why something that a reasoner said was not carried out, in words for it. */
+/** A message that tells the reasoner why part of its result was rejected. */
 export interface Objection {
   readonly about: 'proposal' | 'hypothesis' | 'conclusion' | 'repetition' | 'look';
   readonly words: string;
 }
 
-/** What is carried: many more have one reason, and the newest tell it. */
+/** Maximum number of stored objections. Any more would share a cause, which the newest ones show. */
 const MAX_STANDING = 20;
 
-/** Adds what is new; nothing is told twice. */
+/** Appends new objections, skipping duplicates. */
 export function withObjections(standing: readonly Objection[], added: readonly Objection[]): readonly Objection[] {
   const known = new Set(standing.map(({ words }) => words));
   const fresh = added.filter(
@@ -19,8 +19,8 @@ export function withObjections(standing: readonly Objection[], added: readonly O
 }
 
 /**
- * What still stands when the next answer has come. Its beliefs and a step of the same kind are judged anew, so what was said
- * about them before is settled or will be said again. A repetition stands until a turn brings something new.
+ * Returns the objections that still apply after the reasoner's next result. Hypotheses and a step of the same kind are
+ * evaluated again, so their old objections are dropped. An objection to repetition remains until a turn makes progress.
  */
 export const stillStanding = (standing: readonly Objection[], answer: NextStep): readonly Objection[] =>
   standing.filter(({ about }) => stands(about, answer));

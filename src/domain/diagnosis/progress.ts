@@ -6,54 +6,66 @@ import type { NextStep } from './next-step.js';
 import { type Call, callBytes, describeCall } from './query.js';
 
 /**
- * Tells a ticket that goes on from one that goes round in circles, by what its turns mean, not by their bytes. A plain
- * value: it lives in the ticket and is carried through continue-as-new.
+ * State for detecting a ticket that is going in circles. Turns are compared by meaning, not by their exact bytes. It is
+ * a plain value, stored in the ticket and carried through continue-as-new.
  */
 export interface Progress {
-  /** Everything asked or proposed, the newest last, with what came of it; at most {@link MAX_NOTED}. */
+  /** Past queries and proposals with their outcomes, newest last. At most {@link MAX_NOTED} are kept. */
   readonly noted: readonly Noted[];
-  /** Turns in a row that brought nothing new. */
+  /** Number of consecutive turns without progress. */
   readonly idle: number;
-  /** What these turns repeated, one line each, no line twice. */
+  /** Distinct one-line descriptions of what those turns repeated. */
   readonly repeats: readonly string[];
-  /** Short hash of what the last picture showed as broken or unknown. */
+  /** Short hash of the violations and unknown checks in the last cluster state. */
   readonly world: string;
-  /** The world moved since the last turn, or nothing is broken: a repeat is patience then and does not count. */
+  /**
+   * True if the cluster state changed since the last turn or has no violations. A repeat is then reasonable and is not
+   * counted.
+   */
   readonly excused: boolean;
 }
 
 interface Noted {
-  /** Short hash of its meaning. */
+  /** Short hash of the normalised query or proposal. */
   readonly key: string;
-  /** Short hash of the answer or of the reason of the refusal. */
+  /** Short hash of the response, or of the reason for the refusal. */
   readonly outcome: string;
 }
 
 export const NOTHING_NOTED: Progress = { noted: [], idle: 0, repeats: [], world: '', excused: false };
 
-/** The oldest goes when more is noted; a ticket has about 30 turns of at most 8 looks. */
+/** Maximum number of entries, after which the oldest is dropped. A ticket has about 30 turns of at most 8 queries. */
 export const MAX_NOTED = 200;
-/** After so many turns in a row without progress the reasoner is told what it repeats. */
+/** Number of consecutive turns without progress after which the reasoner is warned about what it is repeating. */
 export const TELL_AFTER = 3;
-/** After so many a person is asked. */
+/** Number of consecutive turns without progress after which the ticket is escalated. */
 export const GIVE_UP_AFTER = 6;
 
-/** What one picture shows, by the names of what is wrong; ages and counts in messages are no news. */
+/**
+ * The problems in one cluster state, by name only, so that changing ages and counts in messages do not count as
+ * progress.
+ */
 export interface World {
-  /** Fingerprints that are broken in it. */
+  /** Fingerprints of the violations. */
   readonly broken: readonly string[];
-  /** Invariants that it could not judge. */
+  /** Health checks that had no result. */
   readonly unknown: readonly string[];
 }
 
-/** At the begin of a turn: did the world move? A ticket whose trouble is over may wait, its limits end that. */
+/**
+ * Records at the start of a turn whether the cluster state has changed. A ticket with no violations may keep waiting
+ * until it reaches its limits.
+ */
 export function noteWorld(progress: Progress, { broken, unknown }: World): Progress {
   const world = shortHash([...broken, ...unknown].sort().join(' '));
   const moved = world !== progress.world;
   return { ...progress, world, excused: moved || broken.length === 0, ...(moved ? NOT_IDLE : {}) };
 }
 
-/** Answers to the calls of one look; `null`: the call could not be asked. New when one call, or one answer, is. */
+/**
+ * Records the results of one query step. `found` is `null` if a call could not be made. Any new call or new result
+ * counts as progress.
+ */
 export function noteLook(
   progress: Progress,
   looks: readonly { readonly call: Call; readonly found: Evidence | null }[],
@@ -63,11 +75,14 @@ export function noteLook(
   return note(progress, notes, what === '' ? 'no query at all' : `the same queries with the same answers: ${what}`);
 }
 
-/** Waiting once is patience. Waiting again while nothing has changed is not, so a ticket cannot wait for ever. */
+/** Records a wait. Waiting again when nothing has changed is not progress, so a ticket cannot wait forever. */
 export const noteWait = (progress: Progress): Progress =>
   note(progress, [{ key: 'wait', outcome: progress.world }], 'waiting, with nothing changed by it');
 
-/** A proposal that came to nothing. `why` must be the same for the same reason: missing words, a code, never ages. */
+/**
+ * Records a failed proposal. `why` must be identical for the same reason, so use the list of missing items or a code,
+ * and never include ages.
+ */
 export function noteFailedProposal(
   progress: Progress,
   draft: Pick<ProposalDraft, 'title' | 'cause' | 'steps'>,
@@ -81,22 +96,25 @@ export function noteFailedProposal(
   );
 }
 
-/** A conclusion that was not accepted. Its words may change with the picture; claiming the same again is no news. */
+/**
+ * Records a rejected conclusion. Repeating the claim is not progress, even if its wording changes with the cluster
+ * state.
+ */
 export function noteConclusion(progress: Progress, step: Extract<NextStep, { kind: 'conclude' }>): Progress {
   const claim = [step.conclusion, step.expectation, step.of].filter((part) => part !== undefined).join(' ');
   return note(progress, [{ key: `conclude ${claim}`, outcome: '' }], `the same refused conclusion: ${claim}`);
 }
 
-/** A repair ran, or a person said something: what follows is not what was before. Memory stays, the count begins anew. */
+/** Resets the idle count after a repair or a user's message, because the situation has changed. The history is kept. */
 export const noteNews = (progress: Progress): Progress => ({ ...progress, ...NOT_IDLE });
 
-/** For the reasoner, once in a row of idle turns; `null`: not now. */
+/** Returns a warning for the reasoner, once per run of idle turns, and otherwise `null`. */
 export function warningOf(before: Progress, now: Progress): string | null {
   if (now.idle < TELL_AFTER || before.idle >= TELL_AFTER) return null;
   return `${told(now)}. Ask or propose something else, or hand over: after ${GIVE_UP_AFTER} a person takes over`;
 }
 
-/** Why a person is needed; `null`: the ticket goes on. */
+/** Returns the reason to escalate, or `null` if the ticket can continue. */
 export const whyStuck = (progress: Progress): string | null =>
   progress.idle < GIVE_UP_AFTER ? null : `no progress: ${told(progress)}`;
 
@@ -121,11 +139,11 @@ const MAX_WHAT = 200;
 
 const shortened = (text: string): string => (text.length > MAX_WHAT ? `${text.slice(0, MAX_WHAT - 1)}…` : text);
 
-/** What an answer says, without when and how fast: its whole body, how it ended, or why there is none. */
+/** Identifies a result by its exit status, body hash and failure reason, ignoring its time and duration. */
 const answerOf = (found: Evidence | null): string =>
   found ? [found.exit, found.sha256, found.failure ?? ''].join(' ') : 'not asked';
 
-/** The same question however it is spelled: white space, and the order of the parameters of a path, say nothing. */
+/** Normalises a call, ignoring whitespace and the order of query parameters. */
 export function meaningOf(call: Call): string {
   if (call.kind === 'shell') return callBytes({ ...call, command: collapsed(call.command) });
   const { body, ...rest } = call;
@@ -144,12 +162,12 @@ function meaningOfStep(step: StepDraft): string {
   }
 }
 
-/** `e12` and `H3` are new in each turn and say nothing new. */
+/** Strips the numbers from IDs such as `e12` and `H3`, which change in every turn without showing progress. */
 const withoutIds = (words: string): string => words.replace(/\b([eH])\d+\b/g, '$1');
 
 const collapsed = (text: string): string => text.trim().replace(/\s+/g, ' ');
 
-/** The case of a path is kept: PD tells `/Stores` from `/stores`. */
+/** Sorts a path's query parameters. Case is preserved, because PD distinguishes `/Stores` from `/stores`. */
 function sortedQuery(path: string): string {
   const [route = '', query = ''] = path.trim().split('?', 2);
   const parameters = query.split('&').filter((part) => part !== '');

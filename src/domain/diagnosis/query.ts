@@ -7,12 +7,12 @@ export interface ShellCall {
   readonly command: string;
 }
 
-/** An HTTP call by our own client; the endpoint comes from the inventory, never from the reasoner. */
+/** An HTTP call made by Medic's own client. The endpoint comes from the inventory, never from the reasoner. */
 export interface HttpCall {
   readonly kind: 'http';
-  /** An API of the subject's inventory: `pd`, `tikv-status`. */
+  /** An API in the subject's inventory, such as `pd` or `tikv-status`. */
   readonly api: string;
-  /** Which member to ask; absent = any member of the API that answers. */
+  /** The member to call. If omitted, any responding member of the API is used. */
   readonly node?: string;
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
   /** Path and query, beginning with `/`. */
@@ -20,14 +20,17 @@ export interface HttpCall {
   readonly body?: string;
 }
 
-/** What a look asks and what a step runs: one union, so that both are parsed, ruled on and recorded alike. */
+/**
+ * The call made by a query or a step. Both use one type, so that they are parsed, evaluated and recorded in the same
+ * way.
+ */
 export type Call = ShellCall | HttpCall;
 
 const bytesOf = new WeakMap<Call, string>();
 
 /**
- * The exact bytes of a call, for hashes, for the journal and for telling a repeat. Remembered as long as the call: each turn of an
- * investigation compares it with all earlier ones.
+ * Returns a call's canonical text, for hashes, the journal and repeat detection. It is cached for the call's lifetime,
+ * because each turn compares the call with all earlier ones.
  */
 export function callBytes(call: Call): string {
   const bytes = bytesOf.get(call) ?? canonical(call);
@@ -36,8 +39,9 @@ export function callBytes(call: Call): string {
 }
 
 /**
- * One line for a person: `lab$ labctl inspect tikv-2`, `pd GET /pd/api/v1/stores`, `pd POST /pd/api/v1/config {"max-replicas":5}`.
- * All that it does is in it, as people approve it and may have to do it by hand.
+ * Formats a call as one line, such as `lab$ labctl inspect tikv-2`, `pd GET /pd/api/v1/stores` or `pd POST
+ * /pd/api/v1/config {"max-replicas":5}`. Nothing is omitted, because users approve this text and may have to run it by
+ * hand.
  */
 export function describeCall(call: Call): string {
   if (call.kind === 'shell') return `${call.host}$ ${call.command}`;
@@ -46,14 +50,14 @@ export function describeCall(call: Call): string {
   return [where, call.method, path, ...(call.body ? [call.body] : [])].join(' ');
 }
 
-/** What follows the name of a parameter, up to the next one. */
+/** Matches a query parameter's value, up to the next parameter. */
 const VALUE = /(?<=[?&][\w.[\]-]+=).*?(?=&[\w.[\]-]+=|$)/gs;
 
-/** A path whose parameters are written as they are meant, `?query=up == 0`, as it is sent. */
+/** URL-encodes the parameter values in a readable path, such as `?query=up == 0`. */
 export const asSent = (path: string): string =>
   path.replace(VALUE, (value) => encodeURIComponent(decoded(value) ?? value));
 
-/** The reverse, where it stays one line. */
+/** Decodes the parameter values, except for those that would contain control characters such as line breaks. */
 const asRead = (path: string): string =>
   path.replace(VALUE, (value) => {
     const text = decoded(value);
@@ -71,7 +75,10 @@ function decoded(text: string): string | null {
 const SHELL = /^([\w.-]+)\$ (.+)$/s;
 const GET = /^([\w.-]+)(?: ([\w.:[\]-]+))? GET (\/.*)$/;
 
-/** The query that a line of `describeCall` names; `null`: it names none. What changes something is no query. */
+/**
+ * Parses a line from `describeCall` back into a query. Returns `null` for anything else, including HTTP methods other
+ * than GET.
+ */
 export function parseQuery(text: string): Call | null {
   const [, host, command] = SHELL.exec(text.trim()) ?? [];
   if (host && command) return { kind: 'shell', host, command };

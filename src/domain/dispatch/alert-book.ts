@@ -2,23 +2,25 @@ import type { Target } from '../ids.js';
 import { fingerprint, type Severity, type Violation } from '../monitor/violation.js';
 import type { AlertReport } from './alert.js';
 
-/** Alerts that make one violation: of one name, on one node. It is over when the last of them is. */
+/**
+ * Alerts with the same name and node, which form one violation. The violation clears when the last of them resolves.
+ */
 export interface Firing {
   readonly violation: Violation;
   readonly keys: readonly string[];
 }
 
 /**
- * All alerts of one subject that fire, the oldest first, by fingerprint. A storm may bring thousands, more than a desk or a ticket
- * can carry: they are told of the first, and how many more there are.
+ * All firing alerts of one subject, keyed by fingerprint, oldest first. An alert storm can bring thousands, more than
+ * the dispatcher or a ticket can store. They receive only the first ones and a count of the rest.
  */
 export interface AlertBook {
   readonly firing: ReadonlyMap<string, Firing>;
-  /** Fingerprints that the desk knows of. */
+  /** Fingerprints already reported to the dispatcher. */
   readonly told: ReadonlySet<string>;
 }
 
-/** What the desk is told. */
+/** An update for the dispatcher. */
 export interface AlertNews {
   readonly active: readonly Violation[];
   readonly cleared: readonly string[];
@@ -26,15 +28,15 @@ export interface AlertNews {
 
 export const NO_ALERTS: AlertBook = { firing: new Map(), told: new Set() };
 
-/** More are not taken in; they come again as long as they fire. */
+/** Maximum number of tracked alerts. Further alerts are dropped, but the sender repeats them while they fire. */
 export const MOST_FIRING = 20_000;
-/** Told one by one: of one severity on one node, or on none, and in all. */
+/** Limits on individually reported alerts: per severity and node (or no node), and in total. */
 const MOST_ALIKE = 10;
 const MOST_TOLD = 100;
-/** Names in the line that counts the others. */
+/** Maximum number of alert names in the summary of the remaining alerts. */
 const MOST_NAMES = 5;
 
-/** The book after one report. */
+/** Applies one report to the set of firing alerts. */
 export function takeAlerts(book: AlertBook, { firing, over }: AlertReport): AlertBook {
   const next = new Map(book.firing);
   for (const { key, violation } of firing) {
@@ -55,7 +57,7 @@ export function takeAlerts(book: AlertBook, { firing, over }: AlertReport): Aler
   return { ...book, firing: next };
 }
 
-/** Some reports, and the book before and after them. */
+/** A batch of reports, with the alert state before and after it. */
 export interface Taken {
   readonly before: AlertBook;
   readonly after: AlertBook;
@@ -63,8 +65,8 @@ export interface Taken {
 }
 
 /**
- * What the desk is to be told, and the book once it was. What fires is told again with each report of it, as the desk may have lost
- * it; what is over also where this book never knew that it fired.
+ * Returns the update for the dispatcher, and the alert state after sending it. A firing alert is re-sent with each
+ * report of it, in case the dispatcher lost it. A resolved alert is sent even if it was never seen firing.
  */
 export function newsOf({ before, after, reports }: Taken): { readonly news: AlertNews; readonly told: AlertBook } {
   const shown = shownOf(after);
@@ -76,7 +78,10 @@ export function newsOf({ before, after, reports }: Taken): { readonly news: Aler
   return { news: { active, cleared }, told: { ...after, told: new Set(shown.keys()) } };
 }
 
-/** The first of each kind, then a line that counts the others. As the oldest come first, nothing that was told is taken back. */
+/**
+ * Selects the first alerts of each kind, plus a summary of the rest. The oldest come first, so an alert that was
+ * already reported is never withdrawn.
+ */
 function shownOf({ firing }: AlertBook): Map<string, Violation> {
   const alike = new Map<string, number>();
   const shown = new Map<string, Violation>();
@@ -94,7 +99,7 @@ function shownOf({ firing }: AlertBook): Map<string, Violation> {
 
 const SEVERITIES: readonly Severity[] = ['critical', 'high', 'medium', 'info'];
 
-/** Told anew when there are ten times as many, as its words stay as they were told. */
+/** Builds the summary violation. A reported message never changes, so a new summary is issued at each power of ten. */
 function lineOf(others: readonly Violation[]): Violation | null {
   const [first] = others;
   if (!first) return null;
@@ -118,5 +123,5 @@ function lineOf(others: readonly Violation[]): Violation | null {
 const sameTarget = ([first, ...others]: readonly Violation[]): Target | null =>
   others.every(({ target }) => target === first?.target) ? (first?.target ?? null) : null;
 
-/** Does it count others? */
+/** Checks whether a violation is the summary of other alerts. */
 export const isCount = ({ invariant }: Pick<Violation, 'invariant'>): boolean => /^alert:1\d*0?-more$/.test(invariant);

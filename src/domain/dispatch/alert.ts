@@ -2,18 +2,18 @@ import type { Instant, Target } from '../ids.js';
 import { fingerprint, type Severity, type Violation } from '../monitor/violation.js';
 import { isOwnAlert, OWN_ALERT_REASON } from './own-notification.js';
 
-/** One alert of a monitoring system that is not ours. */
+/** One alert from an external monitoring system. */
 export interface Alert {
-  /** Tells it from every other: made of all of its labels. */
+  /** Unique key, derived from all of the alert's labels. */
   readonly key: string;
   readonly status: 'firing' | 'resolved';
   readonly labels: Readonly<Record<string, string>>;
-  /** What it says of itself, in one line. */
+  /** The alert's own description, in one line. */
   readonly text: string;
   readonly since: Instant;
 }
 
-/** What is said of one subject, alert by alert. */
+/** The firing and resolved alerts of one subject. */
 export interface AlertReport {
   readonly subject: string;
   readonly firing: readonly { readonly key: string; readonly violation: Violation }[];
@@ -22,17 +22,20 @@ export interface AlertReport {
 
 export interface SortedAlerts {
   readonly reports: readonly AlertReport[];
-  /** Alerts that file nothing, and why. */
+  /** Alerts that open no ticket, with the reasons. */
   readonly ignored: readonly { readonly alert: string; readonly why: string }[];
 }
 
-/** The subjects of a worker with a way to tell which of their nodes an address is; `null`: none of them. */
+/**
+ * Maps each of a worker's subjects to a function that resolves an address to one of its nodes, or to `null` if none
+ * matches.
+ */
 export type NodesOf = ReadonlyMap<string, (address: string) => Target | null>;
 
-/** Labels that may name a node; the first that does counts. */
+/** Labels that may identify a node. The first match is used. */
 const TARGET_LABELS = ['medic_target', 'instance', 'address', 'store'] as const;
 const SUBJECT_LABELS = ['medic_subject', 'cluster', 'tidb_cluster'] as const;
-/** By the labels `severity` and `level`. What is not listed is `medium`. */
+/** Maps values of the `severity` and `level` labels. Unlisted values are `medium`. */
 const SEVERITIES: Readonly<Record<string, Severity>> = {
   emergency: 'critical',
   critical: 'critical',
@@ -46,8 +49,8 @@ const SEVERITIES: Readonly<Record<string, Severity>> = {
 };
 
 /**
- * Turns alerts into violations with fingerprints of our own: subject, name and node. Those of the monitoring system change
- * with every label that somebody adds.
+ * Converts alerts to violations, fingerprinted by subject, alert name and node. The monitoring system's own
+ * fingerprints are not used, because they change whenever a label is added.
  */
 export function sortAlerts(alerts: readonly Alert[], nodes: NodesOf): SortedAlerts {
   const ignored: { alert: string; why: string }[] = [];
@@ -80,7 +83,7 @@ export function sortAlerts(alerts: readonly Alert[], nodes: NodesOf): SortedAler
 function subjectFor({ labels }: Alert, nodes: NodesOf): string | null {
   const named = SUBJECT_LABELS.map((label) => labels[label]).find((name) => name !== undefined && nodes.has(name));
   if (named !== undefined) return named;
-  // A name that was given and is not ours is somebody else's cluster.
+  // An explicit subject name that is unknown here refers to another cluster.
   if (labels.medic_subject !== undefined) return null;
   const [only] = nodes.keys();
   return nodes.size === 1 ? (only ?? null) : null;

@@ -2,35 +2,35 @@ import type { Instant, Target, TicketId } from '../ids.js';
 import { between } from '../ids.js';
 import { isMoreSevere, mergeViolations, type Report, takesPriority, type Violation } from '../monitor/violation.js';
 
-/** What the desk remembers of an open ticket. */
+/** The dispatcher's record of an open ticket. */
 export interface OpenTicket {
   readonly id: TicketId;
   readonly openedAt: Instant;
-  /** Declared target of its violations; `null` while it has only untargeted symptoms. */
+  /** Declared target of the ticket's violations, or `null` while it has only untargeted symptoms. */
   readonly target: Target | null;
-  /** Every violation it was ever given that has not cleared. */
+  /** All violations assigned to the ticket that have not cleared. */
   readonly active: readonly Violation[];
   /**
-   * Its workflow ended otherwise than resolved while something went on: somebody has decided on it. What belongs to it is
-   * still gathered here and not filed again, until all of it has cleared once.
+   * True if the workflow ended unresolved, by a deliberate decision, while violations were active. Related violations
+   * are still collected here and open no new ticket, until all of them have cleared once.
    */
   readonly quiet?: true;
 }
 
-/** What a report asks the desk to do, in this order. */
+/** The dispatcher's work for one report, in this order. */
 export interface Dispatch {
   readonly attach: readonly { readonly ticket: TicketId; readonly violations: readonly Violation[] }[];
   readonly open: readonly { readonly target: Target | null; readonly violations: readonly Violation[] }[];
   readonly clear: readonly { readonly ticket: TicketId; readonly violations: readonly Violation[] }[];
 }
 
-/** Untargeted symptoms belong to the oldest ticket that is not older than this. */
+/** Untargeted symptoms join the oldest ticket opened within this window. */
 export const SYMPTOM_WINDOW_MS = 60_000;
 
-/** So many untargeted symptoms are a storm: what is found broken meanwhile may have nothing to do with it. */
+/** Number of untargeted symptoms that counts as a storm. Faults detected during a storm may be unrelated to it. */
 const STORM = 10;
 
-/** `apart`: a ticket that holds a storm takes in no fault with a target. `together`: it did in 0.1. */
+/** With `apart`, a ticket in a storm accepts no targeted faults. With `together`, it does, as in version 0.1. */
 export type StormRule = 'apart' | 'together';
 
 export interface CorrelationRules {
@@ -46,10 +46,13 @@ export interface CorrelationRules {
 }
 
 /**
- * Turns one level-triggered report into work. Same declared target: same ticket. Untargeted symptoms: the oldest
- * ticket of the last minute, else one ticket of their own, which the first targeted violation of that minute joins.
- * Something clears only when its invariant was judged long enough and it is neither active nor suspect, or when the source
- * beside the patrol that told of it says that it is over.
+ * Turns one level-triggered report into work for the dispatcher.
+ *
+ * - Violations with the same declared target share a ticket.
+ * - Untargeted symptoms join the oldest ticket from the last minute. Otherwise they get their own ticket, which the
+ *   first targeted violation in that minute joins.
+ * - A violation clears only if its health check has had results for long enough and it is neither active nor suspected,
+ *   or if the external source that reported it says that it has resolved.
  */
 export function correlate(tickets: readonly OpenTicket[], report: Report, rules: CorrelationRules = {}): Dispatch {
   const { storms = 'apart', routesWorseSymptoms = true } = rules;
@@ -76,7 +79,7 @@ export function correlate(tickets: readonly OpenTicket[], report: Report, rules:
   };
 }
 
-/** Finds known violations whose severity rose. Those of a quiet ticket leave it, because nobody watches that ticket. */
+/** Finds known violations whose severity rose. They are moved off a quiet ticket, because that ticket is unattended. */
 function findWorsened(tickets: readonly OpenTicket[], { active }: Report) {
   const reported = new Map(active.map((violation) => [violation.fingerprint, violation]));
   return tickets.flatMap(({ id, quiet, active: known }) => {
@@ -102,7 +105,7 @@ function clearedBy(report: Report): (violation: Violation) => boolean {
   return ({ invariant, fingerprint }) => !held.has(fingerprint) && (judged.has(invariant) || over.has(fingerprint));
 }
 
-/** Collects placements, so that everything that belongs together opens one ticket. */
+/** Collects ticket assignments, so that related violations open only one ticket. */
 class Plan {
   private readonly attached = new Map<TicketId, Violation[]>();
   private readonly opened: { target: Target | null; violations: Violation[] }[] = [];
@@ -157,7 +160,7 @@ class Plan {
     return this.candidatesFor(violations).filter((ticket) => between(ticket.openedAt, this.at) <= SYMPTOM_WINDOW_MS);
   }
 
-  /** Open ones before quiet ones, the oldest first. */
+  /** Sorts open tickets before quiet ones, oldest first. */
   private openFirst(): readonly OpenTicket[] {
     return [...this.tickets].sort(
       (a, b) => Number(a.quiet ?? false) - Number(b.quiet ?? false) || a.openedAt.localeCompare(b.openedAt),
@@ -172,13 +175,13 @@ class Plan {
   }
 }
 
-/** The ticket after violations were given to it; an untargeted one takes the first declared target. */
+/** Adds violations to a ticket. An untargeted ticket adopts the first declared target. */
 export function withViolations(ticket: OpenTicket, violations: readonly Violation[]): OpenTicket {
   const target = ticket.target ?? violations.find((v) => v.target !== null)?.target ?? null;
   return { ...ticket, target, active: mergeViolations(ticket.active, violations) };
 }
 
-/** The ticket after violations cleared. */
+/** Removes cleared violations from a ticket. */
 export function withoutViolations(ticket: OpenTicket, violations: readonly Violation[]): OpenTicket {
   const gone = new Set(violations.map((v) => v.fingerprint));
   return { ...ticket, active: ticket.active.filter((v) => !gone.has(v.fingerprint)) };

@@ -5,7 +5,7 @@ import type { Report } from '../monitor/violation.js';
 import type { OpenTicket } from './correlation.js';
 import { type MaintenanceBook, NO_MAINTENANCE, windowOn } from './maintenance.js';
 
-/** One run's right to act on the subject until `until`. */
+/** One workflow run's right to act on the subject, valid until `until`. */
 export interface Lease {
   readonly run: string;
   readonly ticket: TicketId;
@@ -13,7 +13,9 @@ export interface Lease {
   readonly until: Instant;
 }
 
-/** One run of an action, counted across tickets for its rate. `key` is the journal key, so a repeat counts once. */
+/**
+ * One execution of an action, counted across tickets for rate limits. `key` is the journal key, so a retry counts once.
+ */
 export interface ActRecord {
   readonly key: string;
   readonly action: string;
@@ -27,30 +29,32 @@ export interface Freeze {
   readonly at: Instant;
 }
 
-/** Signal and update `unfreeze`. */
+/** Payload of the `unfreeze` signal and update. */
 export type Unfreeze = Said;
 
-/** A freeze that somebody ended. */
+/** A freeze that has been lifted. */
 export interface PastFreeze extends Freeze {
   readonly endedBy: string;
   readonly endedAt: Instant;
-  /** That person signed it; absent: an older version took it. */
+  /** True if the request to lift it was signed. Missing in records from older versions. */
   readonly signed?: boolean;
 }
 
 const MOST_PAST_FREEZES = 20;
 
-/** Who opened it is kept, with what was frozen and why. */
+/** Lifts the freeze and records who lifted it, along with the original details and reason. */
 export function thaw(desk: DeskState, end: Pick<PastFreeze, 'endedBy' | 'endedAt' | 'signed'>): DeskState {
   const { frozen, pastFreezes = [] } = desk;
   if (!frozen) return desk;
   return { ...desk, frozen: null, pastFreezes: [...pastFreezes, { ...frozen, ...end }].slice(-MOST_PAST_FREEZES) };
 }
 
-/** What a signed `unfreeze` is about: no other freeze, of this subject or of another. */
+/**
+ * Returns the identifier that a signed `unfreeze` is bound to, so that it is valid for no other freeze on any subject.
+ */
 export const freezeName = (subject: string, { at }: Freeze): string => `${subject} frozen ${at}`;
 
-/** A resolved ticket whose violations, should they come back, are a recurrence. */
+/** A resolved ticket. If its violations return, they count as a recurrence. */
 export interface Resolved {
   readonly ticket: TicketId;
   readonly target: Target | null;
@@ -58,16 +62,16 @@ export interface Resolved {
   readonly at: Instant;
 }
 
-/** Outline of the newest report. */
+/** Summary of the latest report. */
 export interface LastReport {
   readonly watch: string;
   readonly seq: number;
   readonly at: Instant;
-  /** When its watch was given out. */
+  /** Time at which the reporting watch was assigned. */
   readonly givenOutMs?: number;
-  /** Invariants seen often enough to be judged. */
+  /** Number of health checks with enough samples for a result. */
   readonly judged: number;
-  /** Nothing is active or suspect, and something was judged. */
+  /** True if no violation is active or suspected, and at least one check has a result. */
   readonly quiet: boolean;
 }
 
@@ -80,33 +84,38 @@ export const outlineOf = ({ watch, seq, at, givenOutMs, active, suspect, judged 
   quiet: active.length === 0 && suspect.length === 0 && judged.length > 0,
 });
 
-/** Was its watch, or a later one, heard of before? A worker that slept or was cut off goes on for a moment when another one watches. */
+/**
+ * Checks whether a report is a repeat, is out of order, or comes from a superseded watch. A worker that was suspended
+ * or partitioned keeps reporting briefly after another has taken over.
+ */
 export function isOutdated(last: LastReport | null, { watch, seq, givenOutMs = 0 }: Report): boolean {
   if (!last) return false;
   return last.watch === watch ? seq <= last.seq : givenOutMs < (last.givenOutMs ?? 0);
 }
 
-/** Everything a desk remembers; bounded, carried through continue-as-new. */
+/** The dispatcher's whole state. It is bounded in size and carried through continue-as-new. */
 export interface DeskState {
   readonly nextNumber: number;
-  /** Open ones, and quiet ones whose violations go on. */
+  /** Open tickets, and quiet ones that still have active violations. */
   readonly tickets: readonly OpenTicket[];
   readonly lease: Lease | null;
   readonly acts: readonly ActRecord[];
   readonly frozen: Freeze | null;
-  /** The newest last; absent: none was ended since the desk knows of them. */
+  /** Lifted freezes, newest last. Missing if none has been recorded. */
   readonly pastFreezes?: readonly PastFreeze[];
-  /** The last wish to open something that did not count, in words; a signal gets no reply. */
+  /**
+   * Description of the last rejected request to lift a restriction. It is stored here because a signal gets no reply.
+   */
   readonly refused?: string;
   readonly resolved: readonly Resolved[];
-  /** Times of filing by target, for the filing rate. */
+  /** Times at which tickets were opened, by target, for rate limiting. */
   readonly filed: readonly { readonly target: Target | null; readonly at: Instant }[];
   readonly lastReport: LastReport | null;
-  /** Absent in a desk of 0.1. */
+  /** Missing in dispatcher state from version 0.1. */
   readonly maintenance?: MaintenanceBook;
 }
 
-/** The windows of a desk, also of one that never had any. */
+/** Returns the dispatcher's maintenance windows, or an empty set if it never had any. */
 export const maintenanceOf = ({ maintenance }: DeskState): MaintenanceBook => maintenance ?? NO_MAINTENANCE;
 
 export const emptyDesk = (nextNumber: number): DeskState => ({
@@ -120,18 +129,20 @@ export const emptyDesk = (nextNumber: number): DeskState => ({
   lastReport: null,
 });
 
-/** What a ticket asks for before it acts. */
+/** The lease request that a ticket sends before an action. */
 export interface LeaseRequest {
   readonly run: string;
   readonly ticket: TicketId;
-  /** Whose desk is asked. Absent: that of the ticket. */
+  /** The subject whose dispatcher receives the request. Defaults to the ticket's subject. */
   readonly subject?: string;
   readonly target: Target;
   readonly action: string;
-  /** Journal key of the act. */
+  /** Journal key of the action. */
   readonly key: string;
   readonly forMs: number;
-  /** Set when the act rests on a pre-approval: at most this many runs of the action on the target within the time. */
+  /**
+   * The rate limit if the action is pre-approved: at most `times` runs of the action on the target within `withinMs`.
+   */
   readonly rate: { readonly times: number; readonly withinMs: number } | null;
 }
 
@@ -141,7 +152,7 @@ export type LeaseAnswer =
 
 const HOUR_MS = 3_600_000;
 
-/** Decides on a lease. Asking again with the same run while it holds one renews it and counts nothing twice. */
+/** Grants or refuses a lease. A repeated request from the run that has the lease renews it and counts nothing twice. */
 export function grantLease(
   desk: DeskState,
   request: LeaseRequest,
@@ -177,16 +188,16 @@ function whyNot(
   return { why: 'rate', reason: `${request.action} ran ${recent} times on ${request.target} within ${span}` };
 }
 
-/** Which runs to count. */
+/** Selects the action runs to count. */
 export interface RunsOf {
   readonly action: string;
   readonly target: Target;
   readonly withinMs: number;
-  /** The act that asks: the gate has recorded it already. */
+  /** Key of the requesting action, which is excluded because the gate has already recorded it. */
   readonly except?: string;
 }
 
-/** How often an action ran on a target lately, over all tickets. */
+/** Counts an action's runs on a target within a time window, across all tickets. */
 export const runsWithin = (acts: readonly ActRecord[], of: RunsOf, now: Instant): number =>
   acts.filter(
     (a) => a.action === of.action && a.target === of.target && a.key !== of.except && between(a.at, now) < of.withinMs,
@@ -202,27 +213,30 @@ function recorded(
   return [...kept, { key, action, target, at }];
 }
 
-/** How a lease is given back. */
+/** A request to release a lease. */
 export interface Release {
   readonly run: string;
-  /** Key of the act it was granted for, when nothing ran for certain: then it is no run of its action. */
+  /**
+   * Key of the action that the lease was granted for, if it certainly did not run. It then does not count towards the
+   * rate limit.
+   */
   readonly unused?: string;
 }
 
-/** Gives a lease back; somebody else's stays. */
+/** Releases a lease. A lease that belongs to another run is left in place. */
 export const releaseLease = (desk: DeskState, { run, unused }: Release): DeskState => ({
   ...desk,
   lease: desk.lease?.run === run ? null : desk.lease,
   acts: desk.acts.filter(({ key }) => key !== unused),
 });
 
-/** At most this many tickets for one target in an hour; the next one goes to a person at once. */
+/** Maximum number of tickets per target per hour. The next one is escalated immediately. */
 export const FILING_LIMIT_PER_HOUR = 6;
 
 export const isFlapping = (desk: DeskState, target: Target | null, now: Instant): boolean =>
   desk.filed.filter((f) => f.target === target && between(f.at, now) < HOUR_MS).length >= FILING_LIMIT_PER_HOUR;
 
-/** The resolved ticket that comes back with this violation, if it is recent enough. */
+/** Returns the recently resolved ticket that these violations are a recurrence of, if any. */
 export const recurrenceOf = (
   desk: DeskState,
   fingerprints: readonly string[],
@@ -231,7 +245,7 @@ export const recurrenceOf = (
   desk.resolved.findLast((r) => between(r.at, now) < withinMs && r.fingerprints.some((f) => fingerprints.includes(f)))
     ?.ticket ?? null;
 
-/** Drops what is over or too old to matter. */
+/** Removes finished and outdated entries. */
 export const pruneDesk = (desk: DeskState, now: Instant): DeskState => ({
   ...desk,
   tickets: desk.tickets.filter((ticket) => !ticket.quiet || ticket.active.length > 0),
@@ -239,7 +253,7 @@ export const pruneDesk = (desk: DeskState, now: Instant): DeskState => ({
   resolved: desk.resolved.filter((r) => between(r.at, now) < HOUR_MS).slice(-50),
 });
 
-/** How a ticket ended, as its workflow tells the desk. */
+/** A ticket's outcome, as reported to the dispatcher by its workflow. */
 export interface Closing {
   readonly ticket: TicketId;
   readonly phase: string;
@@ -249,8 +263,9 @@ export interface Closing {
 }
 
 /**
- * Takes the ticket off the desk. What is still active after a proven repair is a new fault and is filed by the next
- * report; after any other end somebody has decided on it, so it stays quiet until it has cleared.
+ * Removes a closed ticket from the dispatcher. A violation still active after a verified repair is a new fault, and the
+ * next report opens a ticket for it. Any other outcome was a deliberate decision, so the ticket stays quiet until its
+ * violations clear.
  */
 export function closeTicket(desk: DeskState, { ticket, phase, at, fingerprints, target }: Closing): DeskState {
   const closing = desk.tickets.find((open) => open.id === ticket);
@@ -262,15 +277,15 @@ export function closeTicket(desk: DeskState, { ticket, phase, at, fingerprints, 
     : { ...desk, tickets };
 }
 
-/** A closed ticket that runs again. */
+/** A closed ticket that is running again. */
 export interface Reopening {
   readonly ticket: TicketId;
   readonly openedAt: Instant;
 }
 
 /**
- * Puts a closed ticket back on the desk. What stayed quiet because of it belongs to it again; everything else that is broken
- * by then is on other tickets.
+ * Restores a closed ticket to the dispatcher, with the violations that it was suppressing. Any other violations belong
+ * to other tickets by then.
  */
 export function reopenTicket(desk: DeskState, { ticket, openedAt }: Reopening): DeskState {
   const quiet = desk.tickets.find((open) => open.id === ticket);
@@ -278,5 +293,5 @@ export function reopenTicket(desk: DeskState, { ticket, openedAt }: Reopening): 
   return { ...desk, tickets: [...desk.tickets.filter((open) => open.id !== ticket), reopened] };
 }
 
-/** Tickets whose workflow runs. */
+/** Returns the tickets whose workflows are running. */
 export const openTickets = (desk: DeskState): readonly OpenTicket[] => desk.tickets.filter((ticket) => !ticket.quiet);

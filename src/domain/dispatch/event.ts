@@ -1,23 +1,26 @@
-/** Where an event comes from. */
+/** The sources of events. */
 export const SOURCES = ['patrol', 'alertmanager', 'pagerduty', 'github', 'deploy', 'file'] as const;
 export type Source = (typeof SOURCES)[number];
 
-/** Something that happened, or was handed in, and that an agent may have to look at. */
+/** An occurrence or a submitted input that an agent may need to examine. */
 export interface Event {
   readonly from: Source;
-  /** What it is, in the sender's word: `workflow_run`, `incident.triggered`; of a file its format: `junit`. */
+  /**
+   * The sender's event type, such as `workflow_run` or `incident.triggered`. For a file, it is the format, such as
+   * `junit`.
+   */
   readonly kind: string;
-  /** What triggers may ask for: `conclusion`, `repository`, `service`. */
+  /** Fields that triggers can match, such as `conclusion`, `repository` and `service`. */
   readonly fields: Readonly<Record<string, string>>;
-  /** In one line. */
+  /** A one-line summary. */
   readonly title: string;
 }
 
-/** What an agent declares to be its business. All that is given has to fit. */
+/** Describes the events that an agent handles. All specified conditions must match. */
 export interface Trigger {
   readonly from: Source;
-  /** Absent: whatever comes from there. */
+  /** If omitted, every event from the source matches. */
   readonly kind?: readonly string[];
-  /** Values of fields, one of them each, whatever the case of their letters. */
+  /** Accepted values for each field. Each field must match one of its values, ignoring case. */
   readonly when?: Readonly<Record<string, readonly string[]>>;
 }

@@ -3,43 +3,46 @@ import { between, type Instant, type Target } from '../ids.js';
 import type { Report, Violation } from '../monitor/violation.js';
 import { later } from '../ticket/waits.js';
 
-/** A time in which people work on a target: what is violated meanwhile is recorded, not filed, and nothing acts on it. */
+/**
+ * A period in which operators work on a target. Its violations are recorded but open no tickets, and no actions run on
+ * it.
+ */
 export interface MaintenanceWindow {
-  /** `m3`: what people type. */
+  /** The ID that users type, such as `m3`. */
   readonly id: string;
-  /** `null`: the whole subject. */
+  /** `null` for the whole subject. */
   readonly target: Target | null;
   readonly from: Instant;
   readonly until: Instant;
   readonly by: string;
   readonly reason: string;
   readonly recorded: readonly RecordedViolation[];
-  /** Who ended it; absent: its time did, or it goes on. */
+  /** The user who ended the window. Omitted if it expired or is still open. */
   readonly endedBy?: string;
-  /** That person signed it; absent: an older version took it. */
+  /** True if the request to end it was signed. Missing in records from older versions. */
   readonly signed?: boolean;
 }
 
-/** A violation that was not filed because of a window. */
+/** A violation that opened no ticket because of a maintenance window. */
 export interface RecordedViolation {
   readonly violation: Violation;
   readonly firstAt: Instant;
   readonly lastAt: Instant;
-  /** It was not seen to be over. */
+  /** True if the violation has not been seen to clear. */
   readonly isActive: boolean;
 }
 
-/** The windows of one subject; bounded, part of the desk. */
+/** A subject's maintenance windows. They are bounded in number and part of the dispatcher's state. */
 export interface MaintenanceBook {
   readonly nextNumber: number;
   readonly open: readonly MaintenanceWindow[];
-  /** The newest last. */
+  /** Ended windows, newest last. */
   readonly past: readonly MaintenanceWindow[];
 }
 
 export const NO_MAINTENANCE: MaintenanceBook = { nextNumber: 1, open: [], past: [] };
 
-/** Update `maintain` of a desk. */
+/** Payload of the dispatcher's `maintain` update. */
 export interface MaintenanceRequest {
   readonly target: Target | null;
   readonly forMs: number;
@@ -47,21 +50,23 @@ export interface MaintenanceRequest {
   readonly reason: string;
 }
 
-/** A window that is longer would be forgotten, and with it whatever breaks in it. */
+/** Maximum window length. A longer window would be forgotten, along with any faults that it hides. */
 export const LONGEST_WINDOW_MS = 7 * 86_400_000;
 const MOST_OPEN = 50;
 const MOST_PAST = 20;
 const MOST_RECORDED = 50;
 
-/** Update `endMaintenance`. */
+/** Payload of the `endMaintenance` update. */
 export interface WindowEnd extends Said {
   readonly id: string;
 }
 
-/** What a signed end is about: no other window, of this subject or of another. */
+/**
+ * Returns the identifier that a signed end request is bound to, so that it is valid for no other window on any subject.
+ */
 export const windowName = (subject: string, { id, from }: MaintenanceWindow): string => `${subject} ${id} ${from}`;
 
-/** What is wrong with the form of a request; `null`: nothing. */
+/** Validates a request. Returns an error message, or `null` if it is valid. */
 export function faultOfMaintenance(request: MaintenanceRequest, book: MaintenanceBook): string | null {
   const { target, forMs, by, reason } = request ?? {};
   if (target !== null && (typeof target !== 'string' || target === '')) return 'need a target, or null for all';
@@ -81,30 +86,32 @@ export function openWindow(
   return { window, book: { ...book, nextNumber: book.nextNumber + 1, open: [...book.open, window] } };
 }
 
-/** The window that forbids to act on a target now. */
+/** Returns the window that currently blocks actions on a target, if any. */
 export const windowOn = (book: MaintenanceBook, target: Target, now: Instant): MaintenanceWindow | null =>
   book.open.find((window) => isRunning(window, now) && (window.target === null || window.target === target)) ?? null;
 
-/** Windows whose time is over. */
+/** Returns the open windows that have expired. */
 export const windowsOver = ({ open }: MaintenanceBook, now: Instant): readonly MaintenanceWindow[] =>
   open.filter((window) => !isRunning(window, now));
 
 const isRunning = ({ until }: MaintenanceWindow, now: Instant): boolean => between(now, until) > 0;
 
-/** Until the first window ends; `null`: there is none. */
+/** Returns the time until the next window ends, or `null` if none is open. */
 export const nextEndMs = ({ open }: MaintenanceBook, now: Instant): number | null =>
   open.length === 0 ? null : Math.max(0, Math.min(...open.map(({ until }) => between(now, until))));
 
 export interface Held {
   readonly book: MaintenanceBook;
-  /** What is left of the report for the desk to file. */
+  /** The rest of the report, for the dispatcher to open tickets from. */
   readonly report: Report;
 }
 
 /**
- * Takes out of a report what belongs into a window and writes it down there. What is on a ticket already (`known`
- * fingerprints) stays with it. Symptoms without a target belong to a window on one target only while something of
- * that target is broken in it, and never when they are critical: then more is broken than what people work on.
+ * Moves the violations that a window covers out of a report and records them in the window. Violations already on a
+ * ticket (`known` fingerprints) stay there.
+ *
+ * A single-target window covers untargeted symptoms only while its target has a violation. It never covers critical
+ * ones, which indicate a fault beyond the planned work.
  */
 export function holdBack(book: MaintenanceBook, report: Report, known: ReadonlySet<string>): Held {
   if (book.open.length === 0) return { book, report };
@@ -115,7 +122,9 @@ export function holdBack(book: MaintenanceBook, report: Report, known: ReadonlyS
   return { book: { ...book, open }, report: { ...report, active } };
 }
 
-/** A symptom that was recorded and then became critical is held no longer. */
+/**
+ * Checks whether a window suppresses a violation. A recorded symptom that has become critical is no longer suppressed.
+ */
 const holds = ({ target, recorded }: MaintenanceWindow, violation: Violation): boolean =>
   (target === null || violation.target !== null || violation.severity !== 'critical') &&
   recorded.some((entry) => entry.violation.fingerprint === violation.fingerprint);
@@ -135,7 +144,10 @@ const isSymptomOf = (
   { hasOwn, severity }: { readonly hasOwn: boolean; readonly severity: Violation['severity'] },
 ): boolean => target === null || (hasOwn && severity !== 'critical');
 
-/** As for tickets: over is only what was judged long enough and is neither active nor suspect. */
+/**
+ * Uses the same rule as for tickets: a violation clears only if its check has had results for long enough and it is
+ * neither active nor suspected.
+ */
 function stillBroken({ active, suspect, judged, cleared = [] }: Report): (violation: Violation) => boolean {
   const held = new Set([...active.map(({ fingerprint }) => fingerprint), ...suspect]);
   return ({ fingerprint, invariant }) =>
@@ -156,14 +168,14 @@ function record(
   const added = seen
     .filter(({ fingerprint }) => !old.has(fingerprint))
     .map((violation) => ({ violation, firstAt: at, lastAt: at, isActive: true }));
-  // What finds no room is filed.
+  // Violations beyond the limit are not recorded, so they open tickets.
   return [...again, ...added].slice(0, MOST_RECORDED);
 }
 
 /**
- * Ends a window, by a person or because its time is over.
+ * Ends a window, on a user's request or on expiry.
  *
- * @returns what it had recorded and was not seen to be over: to be filed now, unless another window holds it
+ * @returns The recorded violations that have not cleared. They now open tickets, unless another window covers them.
  */
 export function closeWindow(
   book: MaintenanceBook,

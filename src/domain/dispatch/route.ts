@@ -1,16 +1,16 @@
 import type { Agent } from '../agents/agent.js';
 import type { Event, Trigger } from './event.js';
 
-/** Who gets an event. `agent` is `null` where a person has to decide. */
+/** The agent that receives an event. `agent` is `null` if a person has to decide. */
 export interface Route {
   readonly agent: string | null;
   readonly because: string;
 }
 
-/** What one agent says to an event. */
+/** The result of matching one agent against an event. */
 export interface Claim {
   readonly agent: string;
-  /** How much its best trigger asks for; `null`: none fits. */
+  /** Number of conditions in the agent's most specific matching trigger, or `null` if none matches. */
   readonly asks: number | null;
   readonly why: string;
 }
@@ -18,8 +18,8 @@ export interface Claim {
 type Declared = Pick<Agent, 'name' | 'triggers'>;
 
 /**
- * Routes by what agents declare, and by nothing else. Of several that fit, the one whose trigger asks for most has it; two that ask for
- * as much are for a person to tell apart, as is what no agent declares.
+ * Routes an event solely by the agents' declared triggers. The most specific match wins. A tie, or no match at all, is
+ * left to a person.
  */
 export function routeOf(event: Event, agents: readonly Declared[]): Route {
   const fitting = claimsOf(event, agents).filter(({ asks }) => asks !== null);
@@ -31,7 +31,7 @@ export function routeOf(event: Event, agents: readonly Declared[]): Route {
   return { agent: null, because: `${names} declare ${tellEvent(event)} alike` };
 }
 
-/** What each agent says to it, for whoever wonders. */
+/** Returns each agent's match result, to explain the routing. */
 export const claimsOf = (event: Event, agents: readonly Declared[]): readonly Claim[] =>
   agents.map(({ name, triggers = [] }) => {
     const best = triggers.filter((trigger) => whyNot(trigger, event) === null).sort((a, b) => asksOf(b) - asksOf(a))[0];
@@ -46,7 +46,7 @@ export const claimsOf = (event: Event, agents: readonly Declared[]): readonly Cl
 
 const asksOf = ({ kind, when = {} }: Trigger): number => (kind ? 1 : 0) + Object.keys(when).length;
 
-/** `null`: it fits. */
+/** Returns the reason that a trigger does not match, or `null` if it does. */
 function whyNot({ from, kind, when = {} }: Trigger, event: Event): string | null {
   if (from !== event.from) return `it is from ${event.from}, not ${from}`;
   if (kind && !has(kind, event.kind)) return `it takes ${kind.join(', ')}, not ${event.kind}`;

@@ -1,29 +1,32 @@
-/** Something that Medic itself cannot do now. */
+/** A problem with Medic itself. */
 export interface Trouble {
-  /** `watch`: clusters are not looked at. `workflows`: some cannot go on. `store`: what workers share cannot be written. */
+  /**
+   * `watch` means that clusters are unmonitored, `workflows` that some workflows are stuck, and `store` that the shared
+   * store is not writable.
+   */
   readonly about: 'watch' | 'workflows' | 'store';
-  /** Names of what it is about now; never empty. */
+  /** Names of the currently affected items. Never empty. */
   readonly of: readonly string[];
-  /** What it is and what it means, for a person; the first line is a title. */
+  /** Description of the problem and its impact. The first line is the title. */
   readonly text: string;
 }
 
-/** Without a sample for so long a subject counts as unwatched. */
+/** A subject counts as unmonitored after this long without a sample. */
 export const UNWATCHED_MS = 40_000;
-/** More names than this are counted. */
+/** Maximum number of names to list. The rest are only counted. */
 const NAMES = 20;
 
 /**
- * Subjects without a sample for too long; `null`: all are watched.
+ * Reports subjects that have had no sample for too long, or returns `null` if all are monitored.
  *
- * @param lastMs - when each was last sampled; for one that never was, when it should have begun
+ * @param lastMs - Time of each subject's last sample, or the time that sampling should have started if there is none.
  */
 export function unwatched(lastMs: ReadonlyMap<string, number>, nowMs: number): Trouble | null {
   const blind = [...lastMs].filter(([, at]) => nowMs - at > UNWATCHED_MS).map(([subject]) => subject);
   return notWatched(blind, lastMs.size);
 }
 
-/** `blind`: of so many subjects. */
+/** Builds the report for the unmonitored subjects in `blind`. `of` is the total number of subjects. */
 export function notWatched(blind: readonly string[], of: number): Trouble | null {
   if (blind.length === 0) return null;
   const title = `${blind.length} of ${of} subjects not watched: ${listed(blind)}`;
@@ -31,27 +34,27 @@ export function notWatched(blind: readonly string[], of: number): Trouble | null
   return { about: 'watch', of: blind, text: `${title}\n\n${means}` };
 }
 
-/** `why`: what is said of the last try to write there. */
+/** Builds the report for an unwritable shared store. `why` is the error from the last write attempt. */
 export function storeAway(place: string, why: string): Trouble {
   const means =
     'Subjects are watched all the same, and open tickets try for a while; then a person gets them. Closed ones are kept once it takes them.';
   return { about: 'store', of: [place], text: `the store of the workers takes nothing: ${place}\n\n${means}\n${why}` };
 }
 
-/** The first names, and how many more there are. */
+/** Lists the first names, followed by a count of the rest. */
 export function listed(names: readonly string[]): string {
   const more = names.length - NAMES;
   return [...names.slice(0, NAMES), ...(more > 0 ? [`${more} more`] : [])].join(', ');
 }
 
-/** What people are to be told now. */
+/** Changes in Medic's own problems that need a notification. */
 export interface TroubleNews {
-  /** With something in it that was not told yet. */
+  /** Problems that affect at least one item not yet reported. */
   readonly begun: readonly Trouble[];
   readonly over: readonly Trouble[];
 }
 
-/** Compares the troubles of now with those that people know of. */
+/** Compares the current problems with those already reported. */
 export function troubleNews(known: readonly Trouble[], now: readonly Trouble[]): TroubleNews {
   const knownOf = ({ about }: Trouble) => known.find((one) => one.about === about)?.of ?? [];
   return {

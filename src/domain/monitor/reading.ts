@@ -2,8 +2,8 @@ import { isNotAvailable } from '../diagnosis/evidence.js';
 import type { Instant } from '../ids.js';
 
 /**
- * One fact of a picture with its age and source, or an explicit gap. No answer is never an empty answer: whoever
- * reads a gap as "nothing there" has to say so.
+ * One fact in the cluster state with its time and source, or an explicit unknown. A missing response is never an empty
+ * result, so callers must treat it as empty explicitly.
  */
 export type Reading<T> = Known<T> | Gap;
 
@@ -11,28 +11,28 @@ export interface Known<T> {
   readonly known: true;
   readonly value: T;
   readonly observedAt: Instant;
-  /** Who said it: `pd-1 GET /pd/api/v1/stores`, `labctl`, `probe`. */
+  /** The source of the value, such as `pd-1 GET /pd/api/v1/stores`, `labctl` or `probe`. */
   readonly source: string;
 }
 
 export interface Gap {
   readonly known: false;
-  /** Why nothing is known, in words for a person: `pd-1: connect ECONNREFUSED`. */
+  /** A readable reason that the value is unknown, such as `pd-1: connect ECONNREFUSED`. */
   readonly reason: string;
   readonly observedAt: Instant;
   readonly source: string;
 }
 
-/** `unknown` never counts as `yes` nor as `no`. */
+/** A three-valued result. `unknown` never counts as `yes` or `no`. */
 export type Verdict = 'yes' | 'no' | 'unknown';
 
-/** Not knowing whether it is so is not knowing whether it is not. */
+/** Negates a verdict. `unknown` stays `unknown`. */
 export const opposite = <J extends { readonly verdict: Verdict }>(judged: J): J => ({
   ...judged,
   verdict: ({ yes: 'no', no: 'yes', unknown: 'unknown' } as const)[judged.verdict],
 });
 
-/** Where and when something was looked for. */
+/** The time and source of an observation. */
 export interface Seen {
   readonly at: Instant;
   readonly source: string;
@@ -42,10 +42,12 @@ export const known = <T>(value: T, { at, source }: Seen): Known<T> => ({ known: 
 
 export const gap = (reason: string, { at, source }: Seen): Gap => ({ known: false, reason, observedAt: at, source });
 
-/** The fact behind a reading, or `null` for a gap: for places where a gap and "not so" lead to the same words. */
+/**
+ * Returns a reading's value, or `null` if it is unknown. Use it only where unknown and false lead to the same message.
+ */
 export const factOf = <T>(reading: Reading<T>): T | null => (reading.known ? reading.value : null);
 
-/** A fact drawn out of another one; a gap stays that gap. */
+/** Transforms a known reading's value. An unknown reading is returned unchanged. */
 export function mapReading<A, B>(reading: Reading<A>, draw: (value: A) => B): Reading<B> {
   return reading.known ? { ...reading, value: draw(reading.value) } : reading;
 }

@@ -1,7 +1,7 @@
 import type { Instant } from '../ids.js';
 import { type Check, isWhole, type Violation } from './violation.js';
 
-/** What this module needs to know about a check. `Invariant` describes the fields. */
+/** The fields of a health check that this module needs. `Invariant` describes them. */
 export interface CheckDefinition {
   readonly name: string;
   readonly title: string;
@@ -9,7 +9,7 @@ export interface CheckDefinition {
   readonly explainsUnknown?: true;
 }
 
-/** What the last sample of a subject could not see. */
+/** The checks and sources that had no data in a subject's last sample. */
 export interface Coverage {
   /** Checks that found no violation but lacked a result for at least one target, although Medic has access to their source. */
   readonly unknownChecks: readonly string[];
@@ -17,7 +17,7 @@ export interface Coverage {
   readonly missingSources: readonly string[];
 }
 
-/** What Medic remembers about each check, by name. */
+/** The history of each check, by name. */
 export type CheckHistories = Readonly<Record<string, CheckHistory>>;
 
 interface CheckHistory {
@@ -34,9 +34,9 @@ export interface UnknownChecksInput {
   readonly at: Instant;
   readonly definitions: readonly CheckDefinition[];
   readonly checks: readonly Check[];
-  /** What is broken now, including violations that are still within their grace period. */
+  /** The current violations, including those still within their grace period. */
   readonly broken: readonly Violation[];
-  /** Why data is missing, for the ticket's message. */
+  /** The reason that data is missing, for the ticket's message. */
   readonly reason: string | null;
 }
 

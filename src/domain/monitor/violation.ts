@@ -1,7 +1,7 @@
 import type { Evidence } from '../diagnosis/evidence.js';
 import type { Instant, Target } from '../ids.js';
 
-/** How soon somebody must care; `info` never files a ticket. */
+/** Urgency of a violation. `info` never opens a ticket. */
 export type Severity = 'critical' | 'high' | 'medium' | 'info';
 
 const SEVERITIES: readonly Severity[] = ['critical', 'high', 'medium', 'info'];
@@ -18,45 +18,56 @@ export const findWorst = (violations: readonly Violation[]): Violation | undefin
 export const takesPriority = ({ priority }: Violation, others: readonly Violation[]): boolean =>
   priority !== undefined && others.every((other) => other.priority === undefined || priority < other.priority);
 
-/** What one look at a picture says about one invariant. */
+/** Result of evaluating one health check against one cluster state. */
 export interface Check {
   readonly invariant: string;
-  /** `unknown`: the facts to judge it are missing. It then clears nothing, and opens a ticket only if it stays unknown. */
+  /**
+   * False if the facts needed for the check are missing. An unknown check clears nothing, and opens a ticket only if it
+   * stays unknown.
+   */
   readonly known: boolean;
-  /** The targets for which it does not hold; empty when it holds. */
+  /** Targets that fail the check. Empty if the check passes. */
   readonly broken: readonly Broken[];
-  /** Targets that could not be judged although others could; for them this check is not known. Absent: none. */
+  /**
+   * Targets that could not be evaluated although others could. The check is unknown for these targets. If omitted,
+   * there are none.
+   */
   readonly unjudged?: readonly Target[];
-  /** It is not known for this alone: it is late, and so is this machine, which is too busy. Absent: it is known, or for other reasons not. */
+  /**
+   * Set if the only reason the check is unknown is that a response was late while this machine was itself overloaded.
+   */
   readonly late?: true;
   /** Everything that is unknown here needs a source that Medic has no access to. This is a coverage gap, not a failure. */
   readonly unavailable?: true;
-  /** When the facts were told that it rests on. The same time again is the same answer, and no new sample. Absent: just now. */
+  /**
+   * Time at which the underlying facts were reported. A repeated timestamp means a cached response, which is not a new
+   * sample. If omitted, the facts are current.
+   */
   readonly asOf?: Instant;
 }
 
-/** Was every target judged? Only then does an empty `broken` mean that the invariant holds. */
+/** Checks whether every target was evaluated. Only then does an empty `broken` mean that the health check passes. */
 export const isWhole = ({ known, unjudged = [] }: Check): boolean => known && unjudged.length === 0;
 
 export interface Broken {
   readonly target: Target | null;
   readonly severity: Severity;
-  /** One line for a person, with the numbers. */
+  /** One-line description for the user, including the measured values. */
   readonly message: string;
 }
 
-/** An invariant that stayed broken for its grace. */
+/** A health check that kept failing throughout its grace period. */
 export interface Violation extends Broken {
   readonly invariant: string;
-  /** Our own stable name of "this invariant on this target of this subject". */
+  /** Stable identifier for the combination of subject, health check and target. */
   readonly fingerprint: string;
-  /** First bad sample. */
+  /** Time of the first failing sample. */
   readonly since: Instant;
   /** Position of the first diagnosis rule that covers it; 0 is investigated first. Absent if no rule does, as for an alert. */
   readonly priority?: number;
   /** The check did not fail: it has been unknown for too long. */
   readonly unknown?: true;
-  /** What stands for more than one line can say. A ticket gives it an id of its own and keeps it with its evidence. */
+  /** Details that do not fit in a one-line message. The ticket assigns them an ID and stores them with its evidence. */
   readonly kept?: Omit<Evidence, 'id'>;
 }
 
@@ -70,35 +81,44 @@ export function mergeViolations(known: readonly Violation[], added: readonly Vio
   return [...merged.values()];
 }
 
-/** The stable name by which the desk dedupes. */
+/** Builds the stable key that the dispatcher uses to deduplicate violations. */
 export const fingerprint = (subject: string, invariant: string, target: Target | null): string =>
   `${subject}:${invariant}:${target ?? '-'}`;
 
-/** `store-up tikv-0`: an invariant and its target, in one word each. */
+/** Formats a violation as its health check and target, for example `store-up tikv-0`. */
 export const violationName = ({ invariant, target }: Pick<Violation, 'invariant' | 'target'>): string =>
   target === null ? invariant : `${invariant} ${target}`;
 
 /**
- * What the patrol tells the desk: always the whole truth of the moment (level-triggered), so a lost or repeated report
- * heals itself.
+ * A report from the monitor to the dispatcher. It always carries the complete current state (level-triggered), so a
+ * lost or duplicated report does no lasting harm.
  */
 export interface Report {
   readonly subject: string;
-  /** Rises within one `watch`; a new watch starts again with a new `watch` id. */
+  /** Sequence number that increases within one `watch`. A new watch has a new ID and restarts the sequence. */
   readonly seq: number;
   readonly watch: string;
   readonly at: Instant;
-  /** When the server gave out the watch, epoch ms: of two watches the later one counts, whatever their workers' clocks say. */
+  /**
+   * Time at which the server assigned the watch, in epoch ms. The later of two watches wins, regardless of their
+   * workers' clocks.
+   */
   readonly givenOutMs?: number;
-  /** Every violation past its grace. */
+  /** All violations that are past their grace period. */
   readonly active: readonly Violation[];
-  /** Fingerprints that are broken now but still within their grace, or active and not yet clean for long enough. */
+  /**
+   * Fingerprints that are failing but still within their grace period, or that were active and have not yet passed for
+   * long enough.
+   */
   readonly suspect: readonly string[];
-  /** Invariants with enough known samples in a row to clear what is neither active nor suspect. */
+  /**
+   * Health checks with enough consecutive known samples to clear any violation that is in neither `active` nor
+   * `suspect`.
+   */
   readonly judged: readonly string[];
   /**
-   * Of a source beside the patrol, which tells of single things as they come and go: fingerprints that are over. Such a report
-   * clears these and nothing else. Absent: it is the patrol's.
+   * Fingerprints that have recovered. Set only by sources other than the monitor, which report individual events as
+   * they start and end. Such a report clears only these fingerprints.
    */
   readonly cleared?: readonly string[];
 }

@@ -2,49 +2,52 @@ import type { Instant } from '../ids.js';
 import { type Broken, type Check, fingerprint, isWhole, type Report, type Violation } from './violation.js';
 
 /**
- * What a watch remembers between two samples. Plain JSON, so that it can travel in a heartbeat; bounded by the number of
- * invariants and of what is broken or was broken lately.
+ * State that a watch carries between samples. It is plain JSON. Its size is bounded by the number of health checks and
+ * of current or recent violations.
  */
 export interface WatchState {
-  /** By fingerprint: everything broken or not yet clean for long enough. */
+  /** Violations that are failing or have not yet passed for long enough, by fingerprint. */
   readonly tracks: Readonly<Record<string, Track>>;
-  /** By invariant: known samples in a row, up to this one. */
+  /** Number of consecutive known samples up to the current one, by health check. */
   readonly knownRuns: Readonly<Record<string, number>>;
-  /** By invariant: when the facts of its last check were told, where a look remembers them. Absent: nowhere. */
+  /**
+   * Timestamp of the facts behind the last evaluation, by health check. Only checks that use cached observations have
+   * an entry.
+   */
   readonly toldAt?: Readonly<Record<string, Instant>>;
 }
 
-/** One thing that is or was broken. */
+/** Tracking state of one current or recent violation. */
 export interface Track {
   readonly violation: Violation;
-  /** Bad samples without a good one between them. Unknown samples do not count and do not interrupt. */
+  /** Number of failing samples since the last passing one. Unknown samples neither count nor reset it. */
   readonly bad: number;
-  /** Good samples in a row since the last bad one; an unknown sample starts the count again. */
+  /** Number of consecutive passing samples since the last failing one. An unknown sample resets it. */
   readonly good: number;
-  /** It was past its grace and has not been cleared since. */
+  /** True if the violation outlasted its grace period and has not been cleared since. */
   readonly filed: boolean;
 }
 
 export interface Sampling {
   readonly subject: string;
   readonly at: Instant;
-  /** Bad samples before something is active. */
+  /** Number of failing samples before a violation becomes active. */
   readonly graceSamples: number;
-  /** Good samples in a row before something is cleared. */
+  /** Number of consecutive passing samples before a violation is cleared. */
   readonly clearSamples: number;
 }
 
-/** The part of a report that follows from the samples. */
+/** The part of a report that is derived from the samples. */
 export type Findings = Pick<Report, 'active' | 'suspect' | 'judged'>;
 
-/** Before the first sample: nothing is known, so nothing is judged. */
+/** Initial state before the first sample, in which no health check has been evaluated. */
 export const NOTHING_WATCHED: WatchState = { tracks: {}, knownRuns: {} };
 
 /**
- * Takes one sample in. *Unknown never counts*, and an answer that is only remembered counts once. A cleared violation that comes
- * back needs its whole grace again; one that flickers while it is active stays active.
+ * Updates the watch state with one sample. Unknown results never count, and a cached response counts only once. A
+ * cleared violation that returns gets a full grace period again. An active violation that flaps stays active.
  *
- * @param checks - what this sample says; an invariant without a check counts as unknown
+ * @param checks - The results of this sample. A health check without a result counts as unknown.
  */
 export function advance(
   state: WatchState,
@@ -67,7 +70,7 @@ export function advance(
 export const brokenNow = ({ tracks }: WatchState): readonly Violation[] =>
   Object.values(tracks).flatMap(({ bad, violation }) => (bad > 0 ? [violation] : []));
 
-/** What one sample says anew, and the invariants of which it only repeats what was said before. */
+/** The new results in a sample, and the health checks for which it only repeats an earlier result. */
 interface Said {
   readonly checks: readonly Check[];
   readonly repeated: ReadonlySet<string>;
@@ -133,7 +136,7 @@ function findingsOf({ tracks, knownRuns }: WatchState, { clearSamples }: Samplin
   };
 }
 
-/** The oldest first; those of one sample by name, so that equal states give equal reports. */
+/** Sorts oldest first, then by fingerprint, so that equal states produce equal reports. */
 function bySince(a: Violation, b: Violation): number {
   return a.since.localeCompare(b.since) || a.fingerprint.localeCompare(b.fingerprint);
 }

@@ -3,11 +3,11 @@ import type { Hypothesis } from '../diagnosis/hypothesis.js';
 import type { EvidenceId } from '../ids.js';
 
 /**
- * The board as a person reads it, one line a hypothesis, in columns: what it claims, how sure and how that came about, what
- * speaks for it, and against it if anything does. For a refuted one only what refutes it counts.
+ * Formats the hypotheses in columns, one per line: the cause, the confidence history, and the evidence for and against.
+ * A refuted hypothesis shows only the evidence that refutes it. For example:
  *
- *     H1 process-dead/tikv-2    0.30 → 0.95  supported  for e2 e4: the host shows tikv-2 exited 137, died
- *     H2 process-frozen/tikv-2  0.30 → 0.02  refuted by e2: there is no process to be frozen
+ * - `H1 process-dead/tikv-2 0.30 → 0.95 supported for e2 e4: the host shows tikv-2 exited 137, died`
+ * - `H2 process-frozen/tikv-2 0.30 → 0.02 refuted by e2: there is no process to be frozen`
  */
 export function boardLines(board: readonly Hypothesis[]): string[] {
   const names = board.map((h) => causeName(h.cause));
@@ -29,20 +29,23 @@ function standing(h: Hypothesis): string {
 /** `e2 e4`, or `-` for none. */
 const evidenceList = (list: readonly EvidenceId[]): string => (list.length > 0 ? list.join(' ') : '-');
 
-/** Values that a line has room for. */
+/** Maximum number of confidence values on one line. */
 const MOST_VALUES = 4;
 
-/** `0.30 → 0.60 → 0.95`: each change of the confidence; of many the first and the last ones. */
+/**
+ * Formats each change in confidence, such as `0.30 → 0.60 → 0.95`. A long history shows only the first value and the
+ * latest ones.
+ */
 export function confidenceHistory({ confidence }: Hypothesis): string {
   const values = confidence.map(({ value }) => value.toFixed(2)).filter((value, i, all) => value !== all[i - 1]);
   const shown = values.length <= MOST_VALUES ? values : [...values.slice(0, 1), '…', ...values.slice(1 - MOST_VALUES)];
   return shown.join(' → ');
 }
 
-/** Open, and nothing was seen yet that speaks for or against it. */
+/** Checks whether a hypothesis is open and has no evidence for or against it. */
 const isUntested = (h: Hypothesis): boolean => h.status === 'open' && h.for.length + h.against.length === 0;
 
-/** The board of one turn: what was not tested yet shares a line, because there is nothing else to say of it. */
+/** Formats the hypotheses of one turn. Untested ones share a line, because they have no details yet. */
 export function boardOfTurn(board: readonly Hypothesis[]): string[] {
   const untested = board.filter(isUntested).map((h) => causeName(h.cause));
   return [

@@ -8,14 +8,14 @@ import type { TicketId } from '../ids.js';
 import { tellAuthor, tellEvidence, tellGrounds, tellInverse, tellRuling } from './story.js';
 
 /*
- * What a person decides by, apart from the clock. Screens print it, and the hash that an answer names is made of it: so there is
- * nothing on the card that an answer would not cover.
+ * The content of the approval card, except for time-dependent parts. It is both displayed and hashed, and a decision
+ * refers to the hash, so the decision covers everything on the card.
  */
 
-/** One part of the card, like `risk`, with its lines. */
+/** One section of the card, such as `risk`, with its lines. */
 export type Section = readonly [name: string, lines: readonly string[]];
 
-/** Why something is proposed; it stands before policy rules on it. */
+/** The rationale for a proposal, which is known before policy evaluates it. */
 export interface Case {
   readonly id: TicketId;
   readonly severity: string;
@@ -25,7 +25,7 @@ export interface Case {
   readonly evidence: readonly Evidence[];
 }
 
-/** The first one is the line on which the ticket stands. */
+/** Builds the rationale sections. The first is the ticket's header line. */
 export const caseSections = (of: Case): readonly [Section, Section, ...Section[]] => [
   ['ticket', [`${of.id}  severity ${of.severity}`]],
   ['symptom', [of.symptom]],
@@ -33,10 +33,10 @@ export const caseSections = (of: Case): readonly [Section, Section, ...Section[]
   ...tellGrounds(of.proposal).map(({ name, words }): Section => [name, [words]]),
 ];
 
-/** What is to run, and what policy says of it. */
+/** A plan and its policy decisions. */
 export interface RuledPlan {
   readonly proposal: Proposal;
-  /** Absent in tickets of 0.1, like the margin. */
+  /** Missing in tickets from version 0.1, as is the margin. */
   readonly steps?: readonly StepRuling[];
   readonly basis: Basis;
   readonly margin?: string;
@@ -55,10 +55,10 @@ export const planSections = ({ proposal, steps, basis, margin }: RuledPlan): rea
 export const cardTitle = ({ number, title, by, signed }: Omit<Proposal, 'steps'>): string =>
   `PROPOSAL #${number}  ${title}${by === undefined ? '' : ` (by ${tellAuthor({ by, signed })})`}`;
 
-/** Whoever approves a plan approves that, too. */
+/** Approving a plan also approves its automatic rollback. */
 const IF_WORSE: Section = ['if worse', ['what ran is undone by itself, the last step first']];
 
-/** The cause with every piece of evidence that speaks for it, and what was ruled out. */
+/** Lists the cause, all evidence that supports it, and the causes that were ruled out. */
 function why({ proposal, board, evidence }: Case): string[] {
   const leading = board.find(({ id }) => id === proposal.hypothesis);
   const cited = new Set([...(leading?.for ?? []), ...proposal.evidence]);
@@ -73,7 +73,7 @@ function why({ proposal, board, evidence }: Case): string[] {
 const believed = (h: Hypothesis): string =>
   `${h.id} ${causeName(h.cause)} (${confidenceOf(h).toFixed(2)}): ${h.because}${h.against.length > 0 ? `; against it ${h.against.join(' ')}` : ''}`;
 
-/** Its reason is with the evidence: `e N` shows it. */
+/** Formats a refuted hypothesis. The reason is in its evidence, which `e N` displays. */
 const ruledOut = ({ id, cause, against }: Hypothesis): string => `${id} ${causeName(cause)} (${against.join(' ')})`;
 
 function stepLines(step: Step, ruled: StepRuling | undefined): string[] {
@@ -90,17 +90,17 @@ function stepLines(step: Step, ruled: StepRuling | undefined): string[] {
   ];
 }
 
-/** The facts that policy checked for a plan of so many steps. What holds for all steps is said once. */
+/** Formats the facts that policy checked for a plan with `steps` steps. A fact common to all steps appears once. */
 export function basisWords(basis: Basis, steps: number): string {
   const facts = basis.filter(isTold).map(({ fact, value }) => `${inWords(fact)}: ${value}`);
   const isOfAll = (words: string) => facts.filter((other) => bare(other) === bare(words)).length === steps;
   return [...new Set(facts.map((words) => (isOfAll(words) ? bare(words) : words)))].join(' · ');
 }
 
-/** Names of facts are compared with those of older records, so that one keeps its name there. */
+/** Renames a fact for display only. Stored fact names must not change, because they are compared with older records. */
 const inWords = (fact: string): string => fact.replace('gaps in the picture', 'gaps in the cluster state');
 
 const bare = (words: string): string => words.replace(/^step \d+: /, '');
 
-/** The bytes of a step stand with the step already. */
+/** Checks whether to display a fact. Commands and rollbacks are already shown with their step. */
 const isTold = ({ fact, compare }: BasisFact): boolean => compare !== 'shown' && !/(^|: )(command|undo)$/.test(fact);

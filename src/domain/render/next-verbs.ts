@@ -1,13 +1,13 @@
 import { isClosed } from '../ticket/phases.js';
 import type { Ticket } from '../ticket/ticket.js';
 
-/** A verb as it is typed behind `medic`, and what it is for. */
+/** A command, as typed after `medic`, and its purpose. */
 export interface NextVerb {
   readonly words: string;
   readonly what: string;
 }
 
-/** What a person can do about a ticket now, the likeliest first. */
+/** Returns the commands that currently apply to a ticket, most likely first. */
 export function nextVerbs({ id, phase, taken }: Pick<Ticket, 'id' | 'phase' | 'taken'>): readonly NextVerb[] {
   const timeline = { words: `timeline ${id}`, what: 'all that happened' };
   const hint = { words: `hint ${id} TEXT`, what: 'say what you know or did; Medic goes on from there' };

@@ -14,12 +14,13 @@ import { dots, tellAuthor, tellEvidence, tellRuling, tellSpent } from './story.j
 import { listSymptoms, withAge } from './symptom-lines.js';
 import { tellTime } from './tell-time.js';
 
-/** Lines of a kind that are shown; the others are counted. */
+/** Maximum number of lines per section. The rest are only counted. */
 const MOST = 3;
 
 /**
- * A ticket as somebody reads it whom it woke: what is wrong and since when, why we think so, what is proposed or was done. Screens,
- * reports, notifications and the details in Temporal's UI all tell it so. Without `now` each time has its date.
+ * Summarises a ticket for someone who has just been paged: what is wrong and since when, the reasoning, and what is
+ * proposed or was done. The CLI, reports, notifications and Temporal's UI all use it. Without `now`, every time
+ * includes its date.
  */
 export function overview(ticket: Ticket, now?: Instant): readonly Section[] {
   if (ticket.errand) return overviewOfErrand(ticket);
@@ -39,7 +40,7 @@ export function overview(ticket: Ticket, now?: Instant): readonly Section[] {
   return sections.filter(([, lines]) => lines.length > 0);
 }
 
-/** What an agent was given, and what it made of it. */
+/** Summarises an agent run's input and findings. */
 function overviewOfErrand(ticket: Ticket): readonly Section[] {
   const { report, explained = '', symptom, spent } = ticket;
   const sections: readonly Section[] = [
@@ -56,7 +57,7 @@ function overviewOfErrand(ticket: Ticket): readonly Section[] {
   return sections.filter(([, lines]) => lines.length > 0);
 }
 
-/** The same as text, its names in a column. */
+/** Formats sections as text, with their names in a column. */
 export const inColumns = (sections: readonly Section[]): string[] =>
   sections.flatMap(([name, lines]) => lines.map((line, i) => `${(i === 0 ? name : '').padEnd(9)} ${line}`));
 
@@ -65,13 +66,13 @@ function few(lines: readonly string[]): readonly string[] {
   return more > 0 ? [`${more} earlier`, ...lines.slice(-MOST)] : lines;
 }
 
-/** The first line of what was handed over says it. */
+/** Returns the reason for the escalation, which is the first line of the handoff summary. */
 function whyPerson({ id, phase, brief }: Ticket): readonly string[] {
   const [first = ''] = brief?.split('\n') ?? [];
   return phase === 'escalated' && first !== '' ? [first.replace(`${id} needs a person: `, '')] : [];
 }
 
-/** The first line of the cluster state that was read last. */
+/** Returns the first line of the most recent cluster state. */
 function lastState({ trail, phase, symptomLog }: Ticket, now?: Instant): readonly string[] {
   const last = trail.events.findLast((event) => event.type === 'picture');
   if (last?.type !== 'picture' || isClosed(phase) || last.at < (symptomLog?.reopenedAt ?? '')) return [];
@@ -92,14 +93,14 @@ function cause({ board, trail, phase }: Ticket, now?: Instant): readonly string[
 
 const believed = (h: Hypothesis): string => `${causeName(h.cause)} (${confidenceOf(h).toFixed(2)})`;
 
-/** What speaks for the leading hypothesis, else what was asked last. */
+/** Returns the evidence for the leading hypothesis, or else the latest queries. */
 function evidence({ board, evidence: all, symptomLog }: Ticket): readonly Evidence[] {
   const queries = all.filter(({ call, at }) => call !== null && at >= (symptomLog?.reopenedAt ?? ''));
   const cited = queries.filter(({ id }) => leading(board)?.for.includes(id));
   return cited.length > 0 ? cited : queries;
 }
 
-/** One line. Of the same target as the leading cause the class says it all. */
+/** Lists the refuted causes in one line. The target is omitted if it is the same as the leading cause's. */
 function ruledOut({ board }: Ticket): readonly string[] {
   const target = leading(board)?.cause.target;
   const refuted = board.filter(({ status }) => status === 'refuted').map(({ cause: one }) => one);

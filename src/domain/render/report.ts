@@ -9,7 +9,10 @@ import { nextVerbs } from './next-verbs.js';
 import { inColumns, overview } from './overview.js';
 import { seconds, tell, tellEvidence } from './story.js';
 
-/** What a person needs to take over: why, the ticket on one screen, and what to type. The first line says it all. */
+/**
+ * Writes the handoff summary: the reason for the escalation, a one-screen overview and the available commands. The
+ * first line can be read on its own.
+ */
 export function writeBrief(ticket: Ticket, reason: string): string {
   const verbs = nextVerbs({ ...ticket, phase: 'escalated' }).map(({ words, what }) => `./medic ${words}  (${what})`);
   return [
@@ -19,7 +22,7 @@ export function writeBrief(ticket: Ticket, reason: string): string {
   ].join('\n');
 }
 
-/** Writes the brief of an escalated ticket again, for the same reason but with its current symptoms. */
+/** Regenerates an escalated ticket's handoff summary, with the same reason but its current symptoms. */
 export function refreshBrief(ticket: Ticket): string {
   const handOver = ticket.trail.events.findLast((event) => event.type === 'moved');
   if (handOver?.type !== 'moved') return ticket.brief ?? ticket.symptom;
@@ -30,7 +33,10 @@ function left({ limits, spent }: Ticket): string {
   return `${limits.turns - spent.turns} turns · ${limits.looks - spent.looks} queries · ${limits.acts - spent.acts} acts`;
 }
 
-/** The report of a closed ticket, in Markdown: the same telling as the screen, with the numbers on top. */
+/**
+ * Writes a closed ticket's report in Markdown. It has the same content as the CLI output, with the key figures at the
+ * top.
+ */
 export function writeReport(ticket: Ticket): string {
   const start = ticket.trail.events[0]?.at ?? ticket.openedAt;
   return [
@@ -60,14 +66,17 @@ export function writeReport(ticket: Ticket): string {
   ].join('\n');
 }
 
-/** A list, each entry with its name. */
+/** Formats sections as a Markdown list with labelled entries. */
 export const sectionsInMarkdown = (sections: readonly Section[]): string[] =>
   sections.flatMap(([name, [first = '', ...rest]]) => [
     `- **${name}** ${inMarkdown(first)}`,
     ...rest.map((line) => `  - ${inMarkdown(line)}`),
   ]);
 
-/** How clients were served when it was filed, and at last; nothing where nobody tells. */
+/**
+ * Describes how clients were served when the ticket was opened and at the end. Returns no section if there is no such
+ * data.
+ */
 function clients({ trail: { events } }: Ticket): Section[] {
   const told = events.flatMap((event) => {
     if (event.type === 'picture') return event.clients ?? [];

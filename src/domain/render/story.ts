@@ -12,16 +12,16 @@ import type { ProofSample } from '../ticket/proof.js';
 import type { Happening, TrailEvent } from '../ticket/trail.js';
 import { boardOfTurn } from './board-lines.js';
 
-/** One paragraph of the story. Screens wrap and colour it, reports make a list of it. */
+/** One paragraph of the rendered timeline. The CLI wraps and colours it, and reports render it as a list. */
 export interface Paragraph {
   readonly tag: string;
-  /** What a person who follows it live has to read. Empty: other paragraphs say it already. */
+  /** The essential lines for following a ticket live. Empty if other paragraphs already cover them. */
   readonly lines: readonly string[];
-  /** The rest, for whoever reads the whole record. */
+  /** Additional lines for the full record. */
   readonly details: readonly string[];
 }
 
-/** Tells one event to a person. The one telling that the demo, `watch`, `trail`, `replay` and the report share. */
+/** Renders one timeline event. The demo, `watch`, `trail`, `replay` and the report all use it. */
 export function tell(event: TrailEvent): Paragraph {
   const { tag, lines, details = [] } = words(event);
   return { tag, lines, details };
@@ -165,7 +165,7 @@ const RETURNED = {
   repetition: 'no progress',
 } as const;
 
-/** Moves that no other event of the trail explains. */
+/** Phase transitions that no other timeline event explains. */
 const UNEXPLAINED: ReadonlySet<Move> = new Set([
   'expired',
   'basisChanged',
@@ -203,14 +203,16 @@ function tellUndo({ proposal, step, command, outcome, journal }: Extract<Happeni
   };
 }
 
-/** The reason of a good one says the rest: `healthy 6 of 6; cause gone (after 11.4 s)`. */
+/**
+ * Formats a verification result. For a healthy one, the reason is enough: `healthy 6 of 6; cause gone (after 11.4 s)`.
+ */
 function tellProof({ result, reason, overMs }: Extract<Happening, { type: 'proof' }>): string {
   return result === 'healthy'
     ? `${reason} (after ${seconds(overMs)})`
     : `${result} after ${seconds(overMs)}: ${reason}`;
 }
 
-/** How clients are served is said with the last one, and stands in the record with each. */
+/** Formats a sample. Client health is shown with the last sample, and is in the details of the others. */
 function tellSampled({ sample, inRow, needed }: Extract<Happening, { type: 'sampled' }>): Words {
   const { lines, details = [] } = tellSample(sample, dots(inRow, needed));
   const clients = sample.clients === undefined ? [] : [sample.clients];
@@ -219,14 +221,14 @@ function tellSampled({ sample, inRow, needed }: Extract<Happening, { type: 'samp
     : { tag: 'proof', lines: [...lines, ...clients], details };
 }
 
-/** A sample that is not good names what is broken; how exactly is detail. */
+/** Lists a bad sample's violations by name, and puts the full reason in the details. */
 function tellSample({ broken, causeGone, reason }: ProofSample, row: string): Pick<Words, 'lines' | 'details'> {
   if (broken.length === 0) return { lines: [`${row} ${reason}`] };
   const cause = causeGone === 'no' ? '; the cause is not gone' : '';
   return { lines: [`${row} broken: ${broken.map(plainName).join(', ')}${cause}`], details: [reason] };
 }
 
-/** `prod:store-up:kv-1:20160` to `store-up kv-1:20160`. */
+/** Converts a fingerprint such as `prod:store-up:kv-1:20160` to `store-up kv-1:20160`. */
 function plainName(print: string): string {
   const [, invariant = print, ...rest] = print.split(':');
   const target = rest.join(':');
@@ -251,11 +253,11 @@ function tellProposal({ title, steps, effect, risk, by, signed, ...grounds }: Pr
   };
 }
 
-/** `ana`, or `ana, unsigned`: then nobody knows who typed that name. */
+/** Returns `ana`, or `ana, unsigned` if the name is unverified. */
 export const tellAuthor = ({ by, signed }: { readonly by?: string; readonly signed?: boolean }): string =>
   signed === false ? `${by}, unsigned` : `${by}`;
 
-/** What was tested and what else was considered, in a line each; nothing for a proposal that named neither. */
+/** Returns one line for the proposal's test and one for its alternative, omitting those that it does not have. */
 export function tellGrounds({
   test,
   alternative,
@@ -266,11 +268,14 @@ export function tellGrounds({
   ];
 }
 
-/** `none, restorative: it takes nothing away`, or what takes it back. */
+/** Describes a step's rollback or why it has none, such as `none, restorative: it takes nothing away`. */
 export const tellInverse = ({ inverse }: Step): string =>
   inverse.kind === 'restore' ? inverse.describe : `${inverse.kind}, ${inverse.why}`;
 
-/** `forbidden MEDIC_POLICY_QUORUM: ...`: the code of a refusal leads to its page. */
+/**
+ * Formats a policy decision, such as `forbidden MEDIC_POLICY_QUORUM: ...`. A refusal's code identifies its
+ * documentation page.
+ */
 export const tellRuling = ({ kind, code, reason }: Ruling): string => `${kind}${code ? ` ${code}` : ''}: ${reason}`;
 
 /** `#2 approve by ana (signed, 1 of 2): go` */
@@ -284,7 +289,7 @@ function tellAnswer({ proposal, answer, by, note, signed, count }: Extract<Happe
 
 const noted = (note: string): string => (note === '' ? '' : `: ${note}`);
 
-/** `●●○○○○`: how many of the samples in a row that a proof needs are there. */
+/** Shows verification progress, such as `●●○○○○`: the consecutive good samples so far, out of those needed. */
 export const dots = (filled: number, of: number): string =>
   '●'.repeat(Math.min(filled, of)) + '○'.repeat(Math.max(0, of - filled));
 

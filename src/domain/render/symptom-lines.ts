@@ -4,7 +4,7 @@ import { isClosed } from '../ticket/phases.js';
 import { beganAt, type Ticket } from '../ticket/ticket.js';
 import { tellTime } from './tell-time.js';
 
-/** Further symptoms are only counted. */
+/** Maximum number of symptom lines. The rest are only counted. */
 const MAX_LINES = 3;
 
 /** Facts younger than this are shown as current. */
@@ -42,7 +42,7 @@ export function listSymptoms(ticket: Ticket, now?: Instant): readonly string[] {
   return lines.length > 0 ? lines : [`${ticket.symptom} (${since})`];
 }
 
-/** Describes in one line how an open ticket's symptoms stand now; `undefined` if its `symptom` is still active. */
+/** Describes an open ticket's current symptoms in one line. Returns `undefined` if its `symptom` is still active. */
 export function describeCurrentSymptom(ticket: Pick<Ticket, 'phase' | 'symptom' | 'violations' | 'cleared'>) {
   const { phase, symptom, violations, cleared } = ticket;
   if (isClosed(phase) || cleared.length === 0 || violations.some(({ message }) => message === symptom)) return;
@@ -55,7 +55,7 @@ function listRecovered({ violations, cleared }: Ticket, now?: Instant): readonly
   return [...latest.values()].map(({ violation, at }) => `recovered at ${tellTime(at, now)}: ${violation.message}`);
 }
 
-/** A symptom's message, with the numbers in it, dates from when the symptom was reported. */
+/** Returns the time at which a symptom was reported, which is when its message and the numbers in it were current. */
 function findReportTime({ trail }: Ticket, { fingerprint, since }: Violation): Instant {
   const report = trail.events.findLast(
     (event) =>

@@ -1,6 +1,9 @@
 import type { Ticket } from '../ticket/ticket.js';
 
-/** Who or what goes on with it: `a person`, `the reasoner`, `the gate: frozen by ana`; `-` for a closed one. */
+/**
+ * Describes what the ticket is waiting for, such as `a person`, `the reasoner` or `the gate: frozen by ana`. Returns
+ * `-` for a closed ticket.
+ */
 export function waitsFor(ticket: Ticket): string {
   const { phase, pending, taken } = ticket;
   switch (phase) {
@@ -28,13 +31,13 @@ export function waitsFor(ticket: Ticket): string {
   }
 }
 
-/** Until when the reasoner waits; `null`: it does not. */
+/** Describes how long the reasoner is waiting, or returns `null` if it is not waiting. */
 function timeToPass({ trail }: Ticket): string | null {
   const last = trail.events.at(-1);
   return last?.type === 'waited' ? `time to pass, until ${last.until}` : null;
 }
 
-/** Why the next step may not begin yet; `null`: nothing holds it. */
+/** Returns the reason that the next step cannot start yet, or `null` if nothing blocks it. */
 function shutGate({ trail }: Ticket): string | null {
   const last = trail.events.findLast(({ type }) => type === 'gate' || type === 'moved');
   return last?.type === 'gate' && !last.granted ? `the gate: ${last.reason}` : null;

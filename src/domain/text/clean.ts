@@ -2,22 +2,23 @@ import { escapeControls } from './plain-text.js';
 import { MASK, redact } from './redact.js';
 
 /*
- * What leaves Medic: to a terminal, a log, Temporal, a report, a receiver of notifications. Whatever others wrote into it (a log,
- * a label, an alert, a model, a person) is freed here of secrets, and where it is shown of what could steer or deceive.
+ * Sanitises everything that Medic sends to a terminal, a log, Temporal, a report or a notification receiver. Secrets
+ * are removed from external text, such as logs, labels, alerts, model output and user input. Displayed text also has
+ * control and deceptive characters escaped.
  */
 
-/** Values to be masked wherever they turn up, besides all that has the form of a secret. */
+/** Values to mask wherever they appear, in addition to anything that looks like a secret. */
 export interface Known {
   readonly known: readonly string[];
 }
 
 /**
- * The same value with the secrets in all its texts masked. Each text is treated on its own, as masking whole JSON could break it; one
- * under a key that names a secret (`password`) goes as a whole.
+ * Masks the secrets in every string of a value. Strings are processed separately, because masking serialised JSON could
+ * corrupt it. A string under a secret key, such as `password`, is masked entirely.
  */
 export const withoutSecrets = <T>(value: T, { known }: Known): T => mapTexts(value, hiding(known)) as T;
 
-/** The same, and nothing in it can steer a terminal or reorder text. */
+/** Masks secrets, and escapes characters that could control a terminal or reorder text. */
 export const fitToShow = <T>(value: T, secrets: Known = { known: [] }): T =>
   mapTexts(withoutSecrets(value, secrets), (text) => escapeControls(text)) as T;
 
@@ -34,10 +35,10 @@ function mapTexts(value: unknown, change: Change, key: string | null = null): un
 }
 
 const asked = new Map<string, boolean>();
-/** Keys come from code and from labels of others, so what is remembered of them is bounded. */
+/** Maximum size of the key cache. Keys come from external labels as well as from code. */
 const MOST_ASKED = 1_000;
 
-/** By the same rules as text: would `"key":"value"` be masked? */
+/** Checks whether a key names a secret, by testing whether the text rules would mask `"key":"value"`. */
 function namesSecret(key: string): boolean {
   const known = asked.get(key);
   if (known !== undefined) return known;

@@ -1,4 +1,4 @@
-/** The value of a JSON text; `undefined`: it is none. */
+/** Parses JSON. Returns `undefined` if the text is invalid. */
 export function jsonOf(text: string): unknown {
   try {
     return JSON.parse(text);

@@ -1,11 +1,17 @@
-/** Characters that steer a terminal or reorder text: controls but newline and tab, line separators, direction marks. */
+/**
+ * Characters that control a terminal or reorder text: control characters except newline and tab, line separators, and
+ * bidirectional marks.
+ */
 const UNSAFE = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069\ufeff]/g;
 
-/** Writes what could deceive a reader or steer a terminal as an escape: `\u001b`. Newlines and tabs stay. */
+/**
+ * Replaces characters that could mislead a reader or control a terminal with escapes such as `\u001b`. Newlines and
+ * tabs are kept.
+ */
 export const escapeControls = (text: string): string =>
   text.replace(UNSAFE, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
-/** One line of at most `max` characters; what does not fit ends in `…`. */
+/** Collapses text to one line of at most `max` characters. Truncated text ends in `…`. */
 export function oneLine(text: string, max: number): string {
   const characters = [
     ...escapeControls(
@@ -18,15 +24,15 @@ export function oneLine(text: string, max: number): string {
   return characters.length <= max ? characters.join('') : `${characters.slice(0, max - 1).join('')}…`;
 }
 
-/** First and last part of a text. `tail` is empty when all of it fits into `head`. */
+/** The start and end of a text. `tail` is empty if the whole text fits in `head`. */
 export interface Ends {
   readonly head: string;
   readonly tail: string;
 }
 
 /**
- * Beginning and end of a text, together at most `maxBytes` of UTF-8, controls escaped. Both hold whole lines where lines are
- * short enough; else no character is cut in two.
+ * Returns the start and end of a text, with control characters escaped, in at most `maxBytes` of UTF-8. Cuts at line
+ * boundaries if the lines are short enough, and never within a character.
  */
 export function ends(text: string, maxBytes: number): Ends {
   const whole = text.length <= maxBytes ? escapeControls(text) : null;
@@ -39,7 +45,7 @@ export function ends(text: string, maxBytes: number): Ends {
   return { head: upToLineEnd(head), tail: fromLineStart(tail) };
 }
 
-/** A line that takes more than half of the room is shown in part. */
+/** Drops the trailing partial line, unless it takes up more than half of the text. */
 const upToLineEnd = (text: string): string => {
   const end = text.lastIndexOf('\n') + 1;
   return end > text.length / 2 ? text.slice(0, end) : text;

@@ -1,25 +1,28 @@
 import { RULES } from './redaction-rules.js';
 
-/** What stands where a secret stood. */
+/** The replacement text for a secret. */
 export const MASK = '[redacted]';
 
-/** Shorter values would hit ordinary words and numbers, so they are not masked by value. */
+/** Minimum length for masking a secret by value. Shorter values would match ordinary words and numbers. */
 export const MIN_SECRET_LENGTH = 8;
 
-/** Masking one secret can make another one recognisable; this many rounds is far beyond what real text needs. */
+/** Maximum number of passes. Masking one secret can make another recognisable, but real text needs far fewer. */
 const MAX_ROUNDS = 12;
 
 export interface Redacted {
   readonly text: string;
-  /** How many places were masked. */
+  /** Number of masked occurrences. */
   readonly redactions: number;
 }
 
 /**
- * Masks secrets in text that is about to reach a model, a history, a log or a screen. First the values given as
- * `known` (also as base64, URL-encoded and JSON-escaped; entries shorter than `MIN_SECRET_LENGTH` are ignored), then
- * whatever has the form of a secret. Pure; idempotent, as it goes on until nothing more is found; text that never
- * settles is masked whole.
+ * Masks secrets in text bound for a model, workflow history, a log or the screen.
+ *
+ * First masks the `known` values, including their base64, URL-encoded and JSON-escaped forms. Values shorter than
+ * `MIN_SECRET_LENGTH` are ignored. Then masks anything that looks like a secret.
+ *
+ * The function is pure and idempotent, because it repeats until nothing more is found. Text that never converges is
+ * masked entirely.
  */
 export function redact(text: string, { known }: { readonly known: readonly string[] }): Redacted {
   const values = spellings(known);
@@ -65,7 +68,7 @@ function maskForms(text: string): Redacted {
   return { text: current, redactions };
 }
 
-/** The forms in which a known value turns up, the longest first, so that none is left half masked. */
+/** Returns all encodings of the known values, longest first, so that none is left partly masked. */
 function spellings(known: readonly string[]): string[] {
   const all = known.filter((value) => value.length >= MIN_SECRET_LENGTH).flatMap(spellingsOf);
   return [...new Set(all)].filter((value) => !MASK.includes(value)).sort((a, b) => b.length - a.length);

@@ -1,9 +1,9 @@
 /**
- * One form of secret. Group 1 is what stays in front of it, group 2 the secret itself; whatever follows stays too.
- * `hint` is a cheap test that saves a costly pattern on text that cannot match.
+ * A pattern for one kind of secret. Group 1 is the prefix to keep, and group 2 is the secret. Any text after it is kept
+ * too. `hint` is a cheap pre-check that skips an expensive pattern on text that cannot match.
  *
- * Each rule is scoped to where its form means a secret: ids, hashes, hexadecimal keys and addresses are what a
- * diagnosis lives on. A general entropy rule, or a bare `-u` (pd-ctl takes its URL there), would destroy them.
+ * Each rule is limited to contexts in which a match is a secret, because diagnosis depends on IDs, hashes, hex keys and
+ * addresses. A general entropy rule, or a bare `-u` (which takes the URL in pd-ctl), would destroy them.
  */
 export interface RedactionRule {
   readonly kind: string;
@@ -11,15 +11,24 @@ export interface RedactionRule {
   readonly pattern: RegExp;
 }
 
-/** A value in quotes, in quotes that are escaped themselves, or bare up to white space, a quote, `&` or a closing bracket. */
+/**
+ * Patterns for a value that is quoted, in escaped quotes, or unquoted up to whitespace, a quote, `&` or a closing
+ * bracket.
+ */
 const QUOTED = String.raw`(?<=\\")[^"\\\r\n]+(?=\\")|(?<=")(?:[^"\\\r\n]|\\.)+(?=")|(?<=')[^'\r\n]+(?=')`;
 const BARE = String.raw`(?:\\(?!["'])|[^\s"'&\]})\\])+`;
-/** Stand-ins that tell a reader something and an attacker nothing: references to variables, empty and boolean values. */
+/**
+ * Excludes placeholders that help a reader and reveal nothing to an attacker: variable references, empty values and
+ * booleans.
+ */
 const NO_SECRET = String.raw`(?!\[redacted\]|\$\{?\w+\}?(?:[\s"']|$)|(?:null|nil|none|true|false|undefined)\b|\*+(?:[\s"',]|$)|[{[](?:[\s"'}\]{[]|$))`;
 /** One word of a command line, quotes included. */
 const WORD = String.raw`(?:'[^'\n]*'|"(?:[^"\\\n]|\\.)*"|\\.|[^\s'"\\|;&()<>])+`;
 
-/** Names whose value is a secret whatever it looks like. `token` alone is not one (TiKV's logs number event tokens), nor is PD's public `initial-cluster-token`. */
+/**
+ * Key names whose value is always a secret. `token` alone is excluded, because TiKV logs numbered event tokens. So is
+ * PD's public `initial-cluster-token`.
+ */
 const NAMES = [
   'pass(?:word|wd|phrase)',
   '(?:mysql|db|user)_?pwd',

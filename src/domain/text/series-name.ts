@@ -6,7 +6,10 @@ export const labelsOf = (labels: Labels): string =>
     .map(([name, value]) => `${name}="${value}"`)
     .join(',')}}`;
 
-/** `up{job="nodes"}`; one without labels is its name. `nameless`: what one is called that has neither. */
+/**
+ * Formats a series name such as `up{job="nodes"}`, or only the metric name if there are no labels. Returns `nameless`
+ * if there is neither.
+ */
 export function seriesName({ __name__: name = '', ...labels }: Labels, nameless: string): string {
   return Object.keys(labels).length > 0 ? `${name}${labelsOf(labels)}` : name || nameless;
 }

@@ -2,22 +2,28 @@ import type { Target } from '../ids.js';
 import type { Violation } from '../monitor/violation.js';
 import { everyViolation, type Ticket } from './ticket.js';
 
-/** What one ticket is about; everything else that is broken has a ticket of its own. */
+/** The scope of one ticket. Any other violation gets its own ticket. */
 export interface Concern {
-  /** Declared targets of its violations and of the cause that was acted on; none: everything may belong to it. */
+  /**
+   * Declared targets of the ticket's violations and of the cause that was acted on. If empty, every violation is in
+   * scope.
+   */
   readonly targets: readonly Target[];
-  /** Fingerprints of what was broken before its first act. */
+  /** Fingerprints of the violations that existed before the ticket's first action. */
   readonly before: readonly string[];
 }
 
-/** Its own, a symptom without a target, or so grave that it may explain everything. */
+/**
+ * Checks whether a violation is in scope: it is on one of the ticket's targets, has no target, or is critical and so
+ * may explain everything.
+ */
 export const isAbout = ({ targets }: Pick<Concern, 'targets'>, { target, severity }: Violation): boolean =>
   targets.length === 0 || target === null || severity === 'critical' || targets.includes(target);
 
-/** What was broken elsewhere before an act, the act did not break. */
+/** Checks whether an action could have caused a violation, which is not the case if the violation existed before. */
 export const mayBeHarm = ({ before }: Concern, { fingerprint }: Violation): boolean => !before.includes(fingerprint);
 
-/** Declared targets of all that a ticket ever had. */
+/** Returns the declared targets of all of a ticket's violations, including cleared ones. */
 export const targetsOf = (ticket: Pick<Ticket, 'violations' | 'cleared'>): readonly Target[] => [
   ...new Set(everyViolation(ticket).flatMap(({ target }) => target ?? [])),
 ];

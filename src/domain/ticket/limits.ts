@@ -1,22 +1,22 @@
-/** What one ticket may use, from its agent. Reaching one is a way to `escalated`, never an exception. */
+/** Per-ticket limits, set by the agent. Reaching one escalates the ticket and never throws. */
 export interface Limits {
   readonly turns: number;
   readonly looks: number;
   readonly acts: number;
-  /** Sent and answered; what a model's cache held already counts once, not with each call. */
+  /** Input and output tokens. Tokens in the model's cache count once, not on every call. */
   readonly tokens: number;
   readonly usd: number;
   readonly wallMs: number;
 }
 
-/** What it has used. Wall time counts from the filing, without the time spent waiting for people. */
+/** A ticket's usage. Wall time counts from when the ticket was opened, excluding time spent waiting for people. */
 export type Spent = Limits;
 
 export const NOTHING_SPENT: Spent = { turns: 0, looks: 0, acts: 0, tokens: 0, usd: 0, wallMs: 0 };
 
 const NAMES = ['turns', 'looks', 'acts', 'tokens', 'usd', 'wallMs'] as const;
 
-/** Never negative. */
+/** Returns the remaining allowance for each limit, which is never negative. */
 export function limitsLeft(limits: Limits, spent: Spent): Limits {
   const left = (name: (typeof NAMES)[number]) => Math.max(0, limits[name] - spent[name]);
   return {
@@ -30,9 +30,8 @@ export function limitsLeft(limits: Limits, spent: Spent): Limits {
 }
 
 /**
- * The limit that forbids another turn, in words; `null` while there is room. Acts are not among them: a ticket that
- * may not act any more can still look and explain. Money and tokens neither while none were ever granted (rules are
- * free).
+ * Describes the limit that prevents another turn, or returns `null`. The action limit is ignored, because a ticket can
+ * still query and explain. Cost and tokens are ignored too, because the rules need neither.
  */
 export function turnLimit(limits: Limits, spent: Spent): string | null {
   const reached = (['turns', 'looks', 'wallMs'] as const).find((name) => spent[name] >= limits[name]);

@@ -1,7 +1,7 @@
 import type { Instant, TicketId } from '../ids.js';
 import type { Severity } from '../monitor/violation.js';
 
-/** The moments of a ticket that people are told of. */
+/** The ticket events that trigger a notification. */
 export type NoticeKind = 'filed' | 'needs-you' | 'reminder' | 'escalated' | 'taken' | 'closed';
 
 export const NOTIFICATION_KINDS = [
@@ -17,24 +17,24 @@ export const NOTIFICATION_KINDS = [
 
 export type NotificationKind = (typeof NOTIFICATION_KINDS)[number];
 
-/** What is sent to people, in one form for every kind of receiver. */
+/** A notification, in a format common to all receivers. */
 export interface Notification {
-  /** The same over every retry, so that a receiver that drops repeats sees it once. */
+  /** Idempotency key. It is the same on every retry, so that receivers can deduplicate. */
   readonly event: string;
   readonly kind: NotificationKind;
   readonly at: Instant;
-  /** `null`: the budget, or a trouble of Medic itself, which belong to no ticket. */
+  /** `null` for notifications about the budget or Medic's own health, which have no ticket. */
   readonly ticket: TicketId | null;
-  /** Of a trouble: its name, which is the same for as long as it lasts. */
+  /** Name of a problem with Medic itself. It stays the same while the problem lasts. */
   readonly about?: string;
-  /** What was told before under the same name is over. */
+  /** True if the problem previously reported under the same name is resolved. */
   readonly over?: true;
   readonly severity: Severity;
-  /** One line. */
+  /** A one-line summary. */
   readonly title: string;
-  /** All that is known, as Markdown; a brief may have a page. */
+  /** Full details in Markdown. A handoff summary may be a page long. */
   readonly text: string;
-  /** A verb to type. */
+  /** The suggested command. */
   readonly next: string;
 }
 
@@ -55,14 +55,14 @@ const TITLE_CHARACTERS = 200;
 export function titleOf({ kind, ticket, text }: Pick<Notification, 'kind' | 'ticket' | 'text'>): string {
   const who = ticket === null ? WORDS[kind] : `${ticket} ${WORDS[kind]}`;
   const first = firstLine(text).replace(/^#+ /, '').trim();
-  // What was handed over names its ticket.
+  // A handoff summary already starts with the ticket ID.
   const title = ticket !== null && first.startsWith(`${ticket} `) ? first : `${who}: ${first}`;
   return title.length <= TITLE_CHARACTERS ? title : `${title.slice(0, TITLE_CHARACTERS - 1)}…`;
 }
 
 const firstLine = (text: string): string => text.split('\n').find((line) => line.trim() !== '') ?? '';
 
-/** What the title does not say yet; empty where it says all. */
+/** Returns the text that the title does not already contain, which may be empty. */
 export function beyondTitle({ title, text }: Pick<Notification, 'title' | 'text'>): string {
   const first = firstLine(text);
   return title.endsWith(first.replace(/^#+ /, '').trim())
@@ -70,7 +70,7 @@ export function beyondTitle({ title, text }: Pick<Notification, 'title' | 'text'
     : text;
 }
 
-/** The verb to type: the decision card where an answer is awaited. */
+/** Returns the suggested command. It opens the approval card if a decision is pending. */
 export function nextOf({ kind, ticket }: Pick<Notification, 'kind' | 'ticket'>): string {
   if (kind === 'trouble') return './medic doctor';
   if (ticket === null) return './medic budget';

@@ -10,7 +10,7 @@ export const OPEN_PHASES = [
   'escalated',
 ] as const;
 
-/** How a ticket can end. `resolved` always has a proof behind it. */
+/** The phases in which a ticket can end. `resolved` always requires successful verification. */
 export const CLOSED_PHASES = [
   'resolved',
   'no-fault',
@@ -24,11 +24,13 @@ export type OpenPhase = (typeof OPEN_PHASES)[number];
 export type ClosedPhase = (typeof CLOSED_PHASES)[number];
 export type Phase = OpenPhase | ClosedPhase;
 
-/** Why a ticket moves. The reason is recorded in the trail and is a metric label, so the set is closed. */
+/**
+ * The reason for a phase transition. It is recorded in the timeline and used as a metric label, so the set is fixed.
+ */
 export type Move = keyof typeof MOVES;
 
 const BEFORE_ANY_ACT = ['filed', 'investigating', 'proposing', 'awaiting-approval', 'escalated'] as const;
-/** Where a person may end a ticket without interrupting a command. */
+/** Phases in which a user can close a ticket without interrupting a command. */
 const AT_REST = ['filed', 'investigating', 'proposing', 'awaiting-approval', 'verifying', 'escalated'] as const;
 
 export const MOVES = {
@@ -70,7 +72,7 @@ export class IllegalMove extends Error {
   }
 }
 
-/** Where `why` leads from `phase`. Throws `IllegalMove`. */
+/** Returns the phase that the transition `why` leads to from `phase`. Throws `IllegalMove`. */
 export function nextPhase(phase: Phase, why: Move): Phase {
   const edge = MOVES[why];
   if (!(edge.from as readonly Phase[]).includes(phase)) throw new IllegalMove(phase, why);

@@ -2,48 +2,57 @@ import type { Instant } from '../ids.js';
 import { between } from '../ids.js';
 import type { Verdict } from '../monitor/reading.js';
 
-/** One sample after an act, made by our own client and the witness, outside the reasoner. */
+/**
+ * One verification sample after an action. It comes from Medic's own client and the host's process status, not from the
+ * reasoner.
+ */
 export interface ProofSample {
   readonly at: Instant;
-  /** `yes`: every filing invariant was known and held. */
+  /** `yes` if every health check that opens tickets had a result and passed. */
   readonly healthy: Verdict;
-  /** Fingerprints that were broken in it. */
+  /** Fingerprints of the violations in this sample. */
   readonly broken: readonly string[];
-  /** Is the named cause gone? `unknown` for the cause `other`. */
+  /** Whether the named cause is gone. It is `unknown` for the cause `other`. */
   readonly causeGone: Verdict;
-  /** Why not, or why unknown; one line. */
+  /** The reason for a negative or unknown result, in one line. */
   readonly reason: string;
-  /** How clients of the service were served, in a line; absent: nobody tells. */
+  /** A one-line summary of how the service's clients were served. Omitted if there is no such data. */
   readonly clients?: string;
-  /** All is well but for what is late, on a machine that is too busy to blame anybody else: it counts neither for the repair nor against it. */
+  /**
+   * True if the only problems are delays, and Medic's machine is too busy to attribute them to the service. The sample
+   * counts neither for nor against the repair.
+   */
   readonly late?: true;
 }
 
 export interface ProofRule {
-  /** Healthy samples in a row. */
+  /** Required number of consecutive healthy samples. */
   readonly samples: number;
-  /** Time they have to span, counting each sample for `sampleMs`. */
+  /** Minimum time that they must span, with each sample counting as `sampleMs`. */
   readonly windowMs: number;
   readonly sampleMs: number;
-  /** After this time no more samples are taken. */
+  /** Time after which sampling stops. */
   readonly deadlineMs: number;
-  /** A row of healthy samples that goes on at the deadline is let to end, one way or the other. Absent: of older tickets. */
+  /**
+   * Lets a healthy streak that is in progress at the deadline run until it succeeds or fails. Missing in older tickets.
+   */
   readonly letsRowEnd?: boolean;
 }
 
 export type ProofResult = 'healthy' | 'unhealthy' | 'unknown';
 
-/** Where the proof stands. `open`: keep sampling. */
+/** The state of a verification. `open` means that sampling continues. */
 export interface ProofState {
   readonly result: ProofResult | 'open';
-  /** Healthy samples in a row so far. */
+  /** Number of consecutive healthy samples so far. */
   readonly inRow: number;
   readonly reason: string;
 }
 
 /**
- * Judges the samples so far. Healthy needs N good samples in a row over the window **and** the cause gone in each of
- * them. At the deadline the last sample decides between unhealthy (something is known to be broken) and unknown.
+ * Evaluates the samples so far. A healthy result needs enough consecutive good samples to span the window, with the
+ * cause gone in each. At the deadline, the result is unhealthy if the last sample shows a known failure, and otherwise
+ * unknown.
  */
 export function judgeProof(samples: readonly ProofSample[], rule: ProofRule, elapsedMs: number): ProofState {
   const row = goodTail(samples);
@@ -59,7 +68,7 @@ export function judgeProof(samples: readonly ProofSample[], rule: ProofRule, ela
   return { result: atDeadline(latest), inRow: row.length, reason };
 }
 
-/** A row that late samples hold up does not go on for ever. */
+/** Hard limit, as a multiple of the deadline, so that late samples cannot extend a streak forever. */
 const MOST_DEADLINES = 2;
 
 function goodTail(samples: readonly ProofSample[]): readonly ProofSample[] {
@@ -73,7 +82,10 @@ function atDeadline(latest: ProofSample | undefined): ProofResult {
   return latest.healthy === 'no' || latest.causeGone === 'no' ? 'unhealthy' : 'unknown';
 }
 
-/** Violations of the last sample that were not active right before the first act: the repair made it worse. */
+/**
+ * Returns the violations in the last sample that were not active just before the first action. They mean that the
+ * repair made things worse.
+ */
 export function newlyBroken(before: readonly string[], samples: readonly ProofSample[]): string[] {
   const known = new Set(before);
   return (samples.at(-1)?.broken ?? []).filter((name) => !known.has(name));

@@ -2,11 +2,11 @@ import type { Basis } from '../approval/proposal.js';
 import type { ProposalId } from '../ids.js';
 import type { Pending } from './ticket.js';
 
-/** The facts of step `number` as they stand in the basis of the whole plan. */
+/** Prefixes the facts of step `number` for inclusion in the whole plan's approval facts. */
 export const ofStep = (number: number, basis: Basis): Basis =>
   basis.map((fact) => ({ ...fact, fact: `step ${number}: ${fact.fact}` }));
 
-/** The facts of one step out of the basis of the whole plan. */
+/** Extracts one step's facts from the whole plan's approval facts. */
 export function basisOfStep(basis: Basis, number: number): Basis {
   const prefix = `step ${number}: `;
   return basis
@@ -15,9 +15,9 @@ export function basisOfStep(basis: Basis, number: number): Basis {
 }
 
 /**
- * What is left of a plan that stopped after its first `done` steps. A step that ran must not be judged again: what it cures
- * is no more. The steps left count from 1 again, and the host's journal knows a step by the plan's id and its number: so the
- * rest needs an id of its own.
+ * Returns the remainder of a plan that stopped after `done` steps. Completed steps must not be evaluated again, because
+ * the fault that they repair is gone. The remainder needs a new ID, because its steps are renumbered from 1 and the
+ * host's journal identifies a step by plan ID and number.
  */
 export function restOf(pending: Pending, { done, id }: { readonly done: number; readonly id: ProposalId }): Pending {
   if (done === 0) return pending;
@@ -33,10 +33,10 @@ export function restOf(pending: Pending, { done, id }: { readonly done: number; 
   };
 }
 
-/** `1 of 3 steps ran`; empty when none did. */
+/** Returns text such as `1 of 3 steps ran`, or an empty string if none did. */
 export const ranWords = ({ ran = 0, drafts }: Pick<Pending, 'ran' | 'drafts'>): string =>
   ran === 0 ? '' : `${ran} of ${ran + drafts.length} steps ran`;
 
-/** How much of the plan ran, if anything did, before what else is said of its end. */
+/** Prepends the number of completed steps, if any, to the notes on a plan's outcome. */
 export const afterRan = (plan: Pick<Pending, 'ran' | 'drafts'>, words: readonly string[]): readonly string[] =>
   [ranWords(plan), ...words].filter((said) => said !== '');

@@ -3,10 +3,10 @@ import { causeName } from '../diagnosis/cause.js';
 import type { NextStep } from '../diagnosis/next-step.js';
 import { describeCall } from '../diagnosis/query.js';
 
-/** What two next steps are compared by: what kind they are and what they are about, never how they are worded. */
+/** The key for comparing next steps: their kind and target, never their wording. */
 export interface StepKey {
   readonly kind: NextStep['kind'];
-  /** `process-dead/tikv-2: start-store tikv-2`, the calls of a look in order of their text, a conclusion. */
+  /** For example `process-dead/tikv-2: start-store tikv-2`, the sorted calls of a query step, or a conclusion. */
   readonly target: string;
 }
 

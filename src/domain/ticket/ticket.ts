@@ -15,7 +15,10 @@ import type { Phase } from './phases.js';
 import type { ProofResult, ProofRule } from './proof.js';
 import { EMPTY_TRAIL, type Trail } from './trail.js';
 
-/** One incident. Everything a ticket workflow remembers; a plain value, carried whole through continue-as-new. */
+/**
+ * One incident, which is the whole state of a ticket workflow. It is a plain value, carried in full through
+ * continue-as-new.
+ */
 export interface Ticket {
   readonly id: TicketId;
   readonly subject: string;
@@ -25,42 +28,45 @@ export interface Ticket {
   readonly phase: Phase;
   readonly recurrenceOf: TicketId | null;
   readonly flapping: boolean;
-  /** The worst violation's message: what people call this incident. */
+  /** The message of the worst violation, used as the incident's title. */
   readonly symptom: string;
   readonly severity: Severity;
   readonly violations: readonly Violation[];
   readonly cleared: readonly { readonly violation: Violation; readonly at: Instant }[];
   /** Absent until the first turn or the first change of its symptoms. */
   readonly symptomLog?: SymptomLog;
-  /** What was known of it when it was filed. Absent: nothing was looked up. */
+  /** Background knowledge from when the ticket was opened. Omitted if no lookup was made. */
   readonly memory?: Recollection;
   readonly turn: number;
-  /** Hash of the conversation with the model so far; `null`: there is none. */
+  /** Hash of the model transcript so far, or `null` if there is none. */
   readonly transcript: string | null;
   readonly board: readonly Hypothesis[];
   readonly evidence: readonly Evidence[];
   readonly proposals: readonly PastProposal[];
   readonly pending: Pending | null;
-  /** What was sent back to the reasoner, the newest last; the last ten. */
+  /** The last ten rejections sent to the reasoner, newest last. */
   readonly refusals: readonly string[];
-  /** Those of it that stand. Absent in tickets of 0.1. */
+  /** The rejections that still apply. Missing in tickets from version 0.1. */
   readonly objections?: readonly Objection[];
   readonly hints: readonly { readonly by: string; readonly text: string; readonly at: Instant }[];
-  /** Whether its turns still bring something new. */
+  /** Tracks whether the turns are still making progress. */
   readonly progress: Progress;
-  /** The subject's closed list of cause classes; empty: it was not recorded. */
+  /** The subject's fixed list of cause classes. Empty if it was not recorded. */
   readonly causes: readonly string[];
   readonly limits: Limits;
   readonly spent: Spent;
-  /** Time spent waiting for people and for the gate; it does not count against the wall limit. */
+  /** Time spent waiting for people and for the gate. It does not count against the wall-time limit. */
   readonly waitedMs: number;
-  /** What was broken right before the first act: what is new after it makes it *worse*. */
+  /** The violations just before the first action. Any new one after that means the repair made things worse. */
   readonly brokenBefore: readonly string[];
-  /** Steps whose effect is there, for undoing; the last one ran last. */
+  /** Steps that are in effect, in execution order, for rollback. */
   readonly applied: readonly Applied[];
-  /** What they ran under, once for each plan. Absent: nothing ran, or an older version ran it. */
+  /** The authorisation for those steps, one per plan. Missing if nothing ran or an older version ran them. */
   readonly permits?: readonly Permit[];
-  /** Set at the first act that may have started; from then on a clear is evidence, never an end. */
+  /**
+   * Time of the first action that may have started. From then on, a cleared violation is evidence but does not close
+   * the ticket.
+   */
   readonly firstActAt: Instant | null;
   readonly lastActAt: Instant | null;
   readonly proof: {
@@ -69,18 +75,18 @@ export interface Ticket {
     readonly at: Instant;
   } | null;
   readonly brief: string | null;
-  /** The person who has it; absent: nobody, it is Medic's. */
+  /** The user who took over the ticket. Omitted while Medic owns it. */
   readonly taken?: Taken;
   readonly trail: Trail;
-  /** Set where an agent examines what it was given, instead of a service. */
+  /** Set if an agent examines supplied input instead of a service. */
   readonly errand?: Errand;
-  /** What it found. Absent: it is not done, or this is an incident. */
+  /** The agent's findings. Omitted if it has not finished or the ticket is an incident. */
   readonly report?: AgentReport;
-  /** What a model made of it; absent: none did. */
+  /** A model's explanation of the findings, if there is one. */
   readonly explained?: string;
 }
 
-/** Which symptoms a ticket has dealt with, so that each one reopens it only once. */
+/** Tracks the symptoms that a ticket has handled, so that each one reopens it only once. */
 export interface SymptomLog {
   /** By fingerprint: the severity at which a symptom was investigated or reported to a person. */
   readonly handled: Readonly<Record<string, Severity>>;
@@ -91,17 +97,20 @@ export interface SymptomLog {
   readonly reopenedAt?: Instant;
 }
 
-/** One run of an agent. What it was given is the first evidence of the ticket. */
+/** One agent run. Its input is the ticket's first piece of evidence. */
 export interface Errand {
-  /** Who asked for it and reads the answer; `null`: it was routed there, and nobody waits. */
+  /**
+   * The user who requested the run and reads the result, or `null` if an event was routed to the agent and no one is
+   * waiting.
+   */
   readonly askedBy: string | null;
-  /** Why no agent has it, but a person. Absent: its agent examines it. */
+  /** The reason that the input went to a person instead of an agent. Omitted if an agent examines it. */
   readonly unrouted?: string;
-  /** The service on which a step of its plan is carried out, and how that is proven there. Absent: none so far. */
+  /** The subject on which a plan step is carried out, and the rule for verifying it. Omitted until there is one. */
   readonly actsOn?: { readonly subject: string; readonly proof: ProofRule };
 }
 
-/** Who took a ticket over. */
+/** Record of a user taking over a ticket. */
 export interface Taken {
   readonly by: string;
   readonly reason: string;
@@ -110,68 +119,74 @@ export interface Taken {
 
 /** A step that ran. */
 export interface Applied extends Step {
-  /** Its place in the plan it belongs to, from 1, and when it ran. Absent: an older version ran it. */
+  /** The step's proposal, its 1-based position and the time that it ran. Missing if an older version ran it. */
   readonly ran?: { readonly proposal: ProposalId; readonly step: number; readonly at: Instant };
 }
 
-/** What a step runs under. It covers taking the step back as well: its inverse stood in the plan, and in the basis. */
+/** The authorisation for a step. It also covers the rollback, which was part of the plan and its approval facts. */
 export interface Permit extends Pick<Pending, 'basis' | 'rate' | 'approvedBy' | 'approvals' | 'run'> {
   readonly proposal: Pick<Proposal, 'id' | 'number' | 'cause'>;
 }
 
-/** The proposal that is being ruled on, waits for an answer, or runs. */
+/** The proposal that is being evaluated, awaiting approval or running. */
 export interface Pending {
   readonly proposal: Proposal;
-  /** The steps as they were asked for, to judge them anew when the facts changed. */
+  /** The steps as originally requested, for re-evaluation if the facts change. */
   readonly drafts: readonly StepDraft[];
-  /** `null` until it is judged. */
+  /** `null` until policy has evaluated the proposal. */
   readonly ruling: Ruling | null;
   readonly basis: Basis;
   readonly basisHash: string;
-  /** Rate of the pre-approval it rests on, for the gate. */
+  /** The rate limit of the applicable pre-approval, for the gate. */
   readonly rate: { readonly times: number; readonly withinMs: number } | null;
   readonly expiresAt: Instant | null;
   readonly approvedBy: string | null;
-  /** The run in which it was judged. Like the rest below absent in histories from before approvals were weighed. */
+  /**
+   * The workflow run in which the proposal was evaluated. This and the following fields are missing in histories from
+   * before approvals were validated.
+   */
   readonly run?: string;
   readonly need?: ApprovalNeed;
-  /** Those that count so far. */
+  /** The valid approvals so far. */
   readonly approvals?: readonly Approval[];
-  /** Signatures that have counted: each does once, also when the proposal is asked again. */
+  /** Signatures already accepted. Each counts only once, even if approval is requested again. */
   readonly usedSignatures?: readonly string[];
-  /** How often its facts had changed when it was to run. */
+  /** Number of times that the facts had changed when the plan was about to run. */
   readonly rejudged: number;
-  /** Steps of the plan that ran before it stopped; only what is left of it stands here. Absent: none. */
+  /** Number of steps that ran before the plan stopped, if any. Only the remaining steps are stored here. */
   readonly ran?: number;
-  /** What each step would run, flattened; absent until it is judged. */
+  /** The flattened commands of each step. Omitted until policy has evaluated the proposal. */
   readonly steps?: readonly StepRuling[];
-  /** The tightest group in words; absent until it is judged. */
+  /** Description of the group with the smallest quorum margin. Omitted until policy has evaluated the proposal. */
   readonly margin?: string;
-  /** What changed since a person last saw it; absent: it was not seen, or nothing did. */
+  /** Changes since a user last saw the plan. Omitted if it has not been seen or nothing changed. */
   readonly changes?: readonly string[];
-  /** The plan that a person amended, until the amendment is ruled on. */
+  /** The original plan, kept until policy has evaluated its amendment. */
   readonly amends?: Pending;
 }
 
-/** What the desk hands over when it files a ticket. */
+/** The data that the dispatcher provides when it opens a ticket. */
 export interface Filing {
   readonly id: TicketId;
   readonly subject: string;
   readonly at: Instant;
   readonly violations: readonly Violation[];
   readonly recurrenceOf: TicketId | null;
-  /** Too many tickets for this target within the hour: a person looks, nothing is tried again. */
+  /** True if this target had too many tickets in the last hour. The ticket is escalated, and no repair is retried. */
   readonly flapping: boolean;
 }
 
-/** Under which rules it is treated: read once, at its start, and recorded. */
+/** The settings that govern a ticket. They are read once at its start and recorded. */
 export interface Admission {
-  /** Kind of its service, `redis`. Absent in tickets of older versions: the subject was named for it. */
+  /**
+   * The service type, such as `redis`. Missing in tickets from older versions, in which the subject's name was its
+   * type.
+   */
   readonly type?: string;
   readonly environment: string;
   readonly agent: string;
   readonly limits: Limits;
-  /** The subject's closed list of cause classes. */
+  /** The subject's fixed list of cause classes. */
   readonly causes: readonly string[];
   /** Absent in tickets of older versions. */
   readonly promptInputs?: PromptInputs;
@@ -212,7 +227,7 @@ export function openTicket(filing: Filing, admission: Admission): Ticket {
     refusals: [],
     hints: [],
     progress: NOTHING_NOTED,
-    // An admission of an older history has no list.
+    // Admissions in older histories have no list of causes.
     causes: admission.causes ?? [],
     limits: admission.limits,
     spent: NOTHING_SPENT,
@@ -227,12 +242,14 @@ export function openTicket(filing: Filing, admission: Admission): Ticket {
   };
 }
 
-/** A ticket as it comes through continue-as-new; one of an older version has no progress and no list of causes. */
+/**
+ * A ticket as received through continue-as-new. Tickets from older versions have no progress state or list of causes.
+ */
 export type CarriedTicket = Omit<Ticket, 'progress' | 'causes'> & Partial<Pick<Ticket, 'progress' | 'causes'>>;
 
 export const resumeTicket = (carried: CarriedTicket): Ticket => ({ progress: NOTHING_NOTED, causes: [], ...carried });
 
-/** All that it ever had: what holds, then what cleared. */
+/** Returns all of a ticket's violations, first the active and then the cleared ones. */
 export const everyViolation = ({
   violations,
   cleared,
@@ -241,19 +258,22 @@ export const everyViolation = ({
   ...cleared.map(({ violation }) => violation),
 ];
 
-/** When the trouble began: with the earliest of its violations, cleared ones too. */
+/** Returns the start of the incident, which is that of its earliest violation, including cleared ones. */
 export const beganAt = ({ violations, cleared, openedAt }: Ticket): Instant =>
   everyViolation({ violations, cleared })
     .map(({ since }) => since)
     .sort()[0] ?? openedAt;
 
-/** Target of its violations, for search attributes and the desk; `null` while all are untargeted. */
+/**
+ * Returns the target of a ticket's violations, for search attributes and the dispatcher. Returns `null` if none has a
+ * target.
+ */
 export const targetOf = (ticket: Ticket): string | null =>
   everyViolation(ticket).find(({ target }) => target !== null)?.target ?? null;
 
 /**
- * The class of the cause that it most likely has by what is remembered, while nothing that was seen or tried in this ticket speaks
- * against it; `null`: everything is looked into alike.
+ * Returns the most likely cause class according to past incidents, as long as nothing observed or tried in this ticket
+ * contradicts it. Returns `null` if no cause has priority.
  */
 export function expectedCause({ memory, board, proposals, refusals }: Ticket): string | null {
   const likely = memory?.likely;

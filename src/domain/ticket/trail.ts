@@ -10,7 +10,7 @@ import type { Violation } from '../monitor/violation.js';
 import type { Move, Phase } from './phases.js';
 import type { ProofResult, ProofSample } from './proof.js';
 
-/** What happened, one event each, in the order in which it happened. The only record that screens and reports read. */
+/** One event in a ticket's chronological timeline. The timeline is the only record that the CLI and reports read. */
 export type TrailEvent = { readonly seq: number; readonly at: Instant } & Happening;
 
 export type Happening =
@@ -20,30 +20,30 @@ export type Happening =
       readonly violations: readonly Violation[];
       readonly recurrenceOf: TicketId | null;
     }
-  /** What earlier incidents and runbooks tell of it. */
+  /** Related incidents and runbooks were looked up. */
   | {
       readonly type: 'recalled';
       readonly memory: Recollection;
-      /** Why nothing could be looked up. Absent: it could. */
+      /** The reason that the lookup failed. Omitted on success. */
       readonly failure?: string;
     }
   | { readonly type: 'moved'; readonly from: Phase; readonly to: Phase; readonly why: Move; readonly because: string }
   | { readonly type: 'sighted'; readonly violations: readonly Violation[] }
   | { readonly type: 'cleared'; readonly violations: readonly Violation[] }
   | { readonly type: 'turn'; readonly turn: number; readonly run: string }
-  /** The turn is done again, in this run. */
+  /** The turn is being redone in this run. */
   | { readonly type: 'reset'; readonly turn: number; readonly run: string }
   | {
       readonly type: 'picture';
       readonly evidence: EvidenceId;
       readonly lines: readonly string[];
-      /** How clients were served; absent: nobody told. */
+      /** A summary of how clients were served. Omitted if there is no such data. */
       readonly clients?: string;
     }
-  /** An agent examined what it was given. */
+  /** An agent examined its input. */
   | { readonly type: 'examined'; readonly evidence: Evidence; readonly report: AgentReport }
   | { readonly type: 'looked'; readonly why: string; readonly evidence: readonly Evidence[] }
-  /** The reasoner lets time pass. */
+  /** The reasoner chose to wait. */
   | { readonly type: 'waited'; readonly why: string; readonly until: Instant }
   | {
       readonly type: 'thought';
@@ -52,14 +52,14 @@ export type Happening =
       readonly board: readonly Hypothesis[];
       readonly next: string;
       readonly usd: number;
-      /** What a person should know about how it came about. */
+      /** Notes for the user on how the result was produced. */
       readonly notes?: readonly string[];
-      /** `system@1 on-call-triage@2` */
+      /** Versions of the prompt's parts, such as `system@1 on-call-triage@2`. */
       readonly prompt?: string;
     }
   | {
       readonly type: 'returned';
-      /** What went back to the reasoner; absent: a proposal. */
+      /** The kind of result that was returned to the reasoner. Omitted for a proposal. */
       readonly about?: 'hypothesis' | 'conclusion' | 'repetition';
       readonly missing: readonly string[];
     }
@@ -77,9 +77,9 @@ export type Happening =
       readonly proposal: number;
       readonly question: string;
       readonly expiresAt: Instant | null;
-      /** Who has to say yes, in words. */
+      /** Description of the required approvers. */
       readonly needs?: string;
-      /** What changed since a person last saw this plan, one line each; absent: it was not seen before. */
+      /** Changes since a user last saw this plan, one per line. Omitted if it has not been seen before. */
       readonly changes?: readonly string[];
     }
   | {
@@ -88,12 +88,12 @@ export type Happening =
       readonly answer: 'approve' | 'deny';
       readonly by: string;
       readonly note: string;
-      /** Absent in histories from before answers were signed. */
+      /** Missing in histories from before decisions were signed. */
       readonly signed?: boolean;
-      /** Of approvals, where more than one is needed. */
+      /** The approvals given and needed, if more than one is needed. */
       readonly count?: { readonly have: number; readonly need: number };
     }
-  /** An answer that did not count, and why. */
+  /** A decision was rejected, for the given reason. */
   | {
       readonly type: 'unauthorised';
       readonly proposal: number;
@@ -102,7 +102,7 @@ export type Happening =
       readonly code: string;
       readonly reason: string;
     }
-  /** A person answered with other steps, which became a proposal of their own. */
+  /** A user supplied different steps, which became a new proposal. */
   | {
       readonly type: 'amended';
       readonly proposal: number;
@@ -112,9 +112,9 @@ export type Happening =
       /** Absent in histories from before amendments were signed. */
       readonly signed?: boolean;
     }
-  /** A person has it: Medic watches, proposes nothing and does nothing. */
+  /** A user took over the ticket. Medic only monitors, and neither proposes nor acts. */
   | { readonly type: 'taken'; readonly by: string; readonly reason: string }
-  /** Nobody answered for so long that more people were told. */
+  /** More people were notified, because there was no response for too long. */
   | { readonly type: 'told'; readonly who: readonly string[]; readonly waitingFor: string }
   | { readonly type: 'stale'; readonly message: string; readonly reason: string }
   | { readonly type: 'hint'; readonly by: string; readonly text: string }
@@ -138,15 +138,15 @@ export type Happening =
       readonly evidence: readonly EvidenceId[];
     }
   | { readonly type: 'proof'; readonly result: ProofResult; readonly reason: string; readonly overMs: number }
-  /** A step that ran was taken back, or was to be. */
+  /** A rollback of a completed step was performed or attempted. */
   | {
       readonly type: 'undid';
-      /** Absent in histories of 0.1. */
+      /** Missing in histories from version 0.1. */
       readonly proposal?: number;
       readonly step: number;
       readonly command: string;
       readonly outcome: string;
-      /** Absent: nothing was run for it. */
+      /** Omitted if no command was run. */
       readonly journal?: string;
     }
   | {
@@ -159,31 +159,40 @@ export type Happening =
   | { readonly type: 'escalated'; readonly reason: string; readonly brief: string }
   | { readonly type: 'closed'; readonly phase: Phase; readonly by: string; readonly note: string }
   | { readonly type: 'archived'; readonly report: string }
-  /** A post-mortem was drafted, or why none was. */
+  /** A post-mortem was drafted, or `note` explains why not. */
   | { readonly type: 'drafted'; readonly file: string | null; readonly note: string };
 
-/** State and queries hold this many events at most; the archive and the history hold all. */
+/**
+ * Maximum number of events in workflow state and query results. The archive and the workflow history contain all
+ * events.
+ */
 export const MAX_TRAIL = 600;
-/** And no more characters of JSON than this: Temporal carries 2 MiB, and the trail is not all of a ticket. */
+/**
+ * Maximum size of the timeline, in JSON characters. Temporal limits payloads to 2 MiB, and the timeline is only part of
+ * a ticket.
+ */
 const MAX_CHARACTERS = 600_000;
 
-/** The bounded trail of one ticket. */
+/** The size-bounded timeline of one ticket. */
 export interface Trail {
   readonly events: readonly TrailEvent[];
-  /** Number of the next event, counted from 1. */
+  /** Sequence number of the next event, starting at 1. */
   readonly nextSeq: number;
 }
 
 export const EMPTY_TRAIL: Trail = { events: [], nextSeq: 1 };
 
-/** Adds one event; the oldest go when the trail is full. */
+/** Appends an event, and drops the oldest ones if the timeline is full. */
 export function extend(trail: Trail, at: Instant, happening: Happening): { trail: Trail; event: TrailEvent } {
   const event: TrailEvent = { seq: trail.nextSeq, at, ...happening };
   const before = isOneOfMany(trail, happening) ? trail.events.slice(0, -1) : trail.events;
   return { trail: { events: newest([...before, event]), nextSeq: trail.nextSeq + 1 }, event };
 }
 
-/** Of reminders in a row the first and the last stay: a year of them would leave no room for what happened. */
+/**
+ * Checks whether a reminder should replace the previous one. Only the first and last of a series are kept, because a
+ * year of reminders would crowd out other events.
+ */
 const isOneOfMany = ({ events }: Trail, { type }: Happening): boolean =>
   type === 'reminded' && events.length > 1 && events.slice(-2).every((event) => event.type === type);
 
@@ -196,7 +205,7 @@ function newest(events: readonly TrailEvent[]): readonly TrailEvent[] {
 
 const lengths = new WeakMap<TrailEvent, number>();
 
-/** An event never changes, so it is measured once. */
+/** Returns an event's JSON length. It is cached, because events never change. */
 function lengthOf(event: TrailEvent): number {
   const known = lengths.get(event) ?? JSON.stringify(event).length;
   lengths.set(event, known);

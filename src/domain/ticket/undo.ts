@@ -3,7 +3,7 @@ import { describeCall } from '../diagnosis/query.js';
 import type { Instant } from '../ids.js';
 import type { Applied, Permit, Ticket } from './ticket.js';
 
-/** Remembers a step that ran, and once for each plan what it ran under. */
+/** Records a step that ran, and its authorisation once per plan. */
 export function noteApplied(
   { applied, permits = [] }: Pick<Ticket, 'applied' | 'permits'>,
   { permit, step, number, at }: { permit: Permit; step: Step; number: number; at: Instant },
@@ -16,13 +16,13 @@ export function noteApplied(
   };
 }
 
-/** A pending proposal holds far more than its permit. */
+/** Copies only the authorisation fields, because a pending proposal contains far more. */
 const permitOf = ({ proposal: { id, number, cause }, basis, rate, approvedBy, approvals, run }: Permit): Permit => ({
   proposal: { id, number, cause },
   ...{ basis, rate, approvedBy, approvals, run },
 });
 
-/** The step that takes an applied one back. */
+/** Builds the step that rolls back an applied step. */
 export const inverseOf = (
   { action, target, timeoutMs }: Step,
   { describe, call }: Extract<Inverse, { kind: 'restore' }>,
@@ -31,7 +31,7 @@ export const inverseOf = (
   inverse: { kind: 'none', why: 'it puts back what was there' },
 });
 
-/** Numbers of the plans of which something is in effect that can be taken back. */
+/** Returns the numbers of the plans that still have steps in effect to roll back. */
 export const plansInEffect = ({ applied, permits = [] }: Pick<Ticket, 'applied' | 'permits'>): readonly number[] =>
   permits
     .filter(({ proposal: { id } }) =>
@@ -39,20 +39,23 @@ export const plansInEffect = ({ applied, permits = [] }: Pick<Ticket, 'applied' 
     )
     .map(({ proposal }) => proposal.number);
 
-/** The past proposals, with what became of those whose effect is gone again. */
+/** Marks the given past proposals as rolled back. */
 export const markUndone = (
   { proposals }: Pick<Ticket, 'proposals'>,
   { plans, note }: { readonly plans: readonly number[]; readonly note: string },
 ): Ticket['proposals'] =>
   proposals.map((past) => (plans.includes(past.number) ? { ...past, end: 'undone', note } : past));
 
-/** Why its repair is taken back. */
+/** Returns the reason that a ticket's repair is being rolled back. */
 export function whyUndoing({ trail }: Pick<Ticket, 'trail'>): string {
   const moved = trail.events.findLast((event) => event.type === 'moved' && event.to === 'undoing');
   return moved?.type === 'moved' ? moved.because : '';
 }
 
-/** How a person takes back what is in effect, the last step first; empty when nothing is. */
+/**
+ * Lists the calls for manually rolling back the steps in effect, last step first. Returns an empty string if there are
+ * none.
+ */
 export const remainderOf = (applied: readonly Applied[]): string =>
   applied
     .filter(({ inverse }) => inverse.kind !== 'none')

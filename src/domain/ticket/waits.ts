@@ -1,29 +1,32 @@
 import { between, type Instant, instant } from '../ids.js';
 
-/** One rung of the escalation chain: who is told, by name, when nobody answered for so long. */
+/** One level of the escalation chain: the targets to notify after a given time without a response. */
 export interface Rung {
-  /** Since the ticket began to wait. */
+  /** Measured from when the ticket started waiting. */
   readonly afterMs: number;
-  /** Names of targets in medic.yaml; they are told whatever else they listen to. */
+  /** Names of notification targets in medic.yaml. They are notified regardless of their subscriptions. */
   readonly tell: readonly string[];
 }
 
-/** What happens, and when, if nobody answers. */
+/** An event that is scheduled to happen if there is no response. */
 export type Moment =
   | { readonly what: 'remind' | 'expire'; readonly at: Instant }
   | { readonly what: 'tell'; readonly at: Instant; readonly who: readonly string[] };
 
 export interface Waiting {
-  /** When it began to wait. */
+  /** Time at which the wait started. */
   readonly since: Instant;
   readonly remindAt: Instant;
-  /** `null`: it waits as long as it takes. */
+  /** `null` if the wait never expires. */
   readonly expiresAt: Instant | null;
-  /** Rungs that were not told yet. */
+  /** Escalation levels that have not been notified yet. */
   readonly chain: readonly Rung[];
 }
 
-/** The next reminder, every rung that is left and the expiry, the earliest first. Nothing comes after the expiry. */
+/**
+ * Returns the next reminder, the remaining escalation levels and the expiry, earliest first. Events after the expiry
+ * are dropped.
+ */
 export function momentsAhead({ since, remindAt, expiresAt, chain }: Waiting): readonly Moment[] {
   const moments: readonly Moment[] = [
     ...(expiresAt ? [{ what: 'expire', at: expiresAt } as const] : []),
@@ -34,5 +37,5 @@ export function momentsAhead({ since, remindAt, expiresAt, chain }: Waiting): re
   return [...inTime].sort((a, b) => between(b.at, a.at));
 }
 
-/** The instant so many milliseconds after another. */
+/** Returns the instant `ms` milliseconds after `at`. */
 export const later = (at: Instant, ms: number): Instant => instant(Date.parse(at) + ms);

@@ -9,7 +9,7 @@ import { storageFormat } from './storage-format.js';
 export interface ConfluenceDeps {
   readonly place: Omit<ConfluenceConfig, 'token'>;
   readonly token: string;
-  /** Somebody may have edited the page there; it is replaced only if that is wished. */
+  /** Whether to replace a page that a person has edited in Confluence. */
   readonly whenEdited: 'refuse' | 'replace';
 }
 
@@ -23,13 +23,13 @@ const Found = z.object({ results: z.array(Page), _links: Links });
 const Spaces = z.object({ results: z.array(z.object({ id: z.coerce.string() })) });
 type Page = z.infer<typeof Page>;
 
-/** How versions that Medic wrote are told from those of people. */
+/** Version message prefix that distinguishes Medic's versions from human edits. */
 const OURS = 'Medic:';
 const WITHIN_MS = 20_000;
 
 /**
- * Puts a page into a space, or a new version of it, in the storage format: by REST v2 in the Cloud, by `/rest/api/content` in a Data
- * Center. Redirects are not followed, as they could lead the token elsewhere.
+ * Creates or updates a page in a space, in Confluence storage format. Uses REST v2 for Cloud and `/rest/api/content`
+ * for Data Center. Redirects are not followed, because they could leak the token.
  *
  * @throws MedicError `MEDIC_KNOWLEDGE_UNPUBLISHED`
  */
@@ -47,7 +47,7 @@ export async function publishToConfluence(what: Publication, deps: ConfluenceDep
 
 interface Content {
   readonly title: string;
-  /** In the storage format. */
+  /** Page body in Confluence storage format. */
   readonly value: string;
   readonly message: string;
 }
@@ -106,7 +106,7 @@ function cloud(deps: ConfluenceDeps): Api {
         ...{ spaceId: await spaceId(), status: 'current', title, body: body(value) },
         ...(parent ? { parentId: parent } : {}),
       });
-      // A first version takes no message, by which the next one is known to be ours.
+      // The first version cannot have a message, so add a second one whose message marks the page as Medic's.
       return update({ ...made, version: made.version ?? { number: 1 } }, page);
     },
     update,
@@ -145,7 +145,7 @@ function asJson(text: string): unknown {
   }
 }
 
-/** v1 says `message`, v2 a list of `errors` with a `title`. */
+/** Extracts the error text. API v1 returns `message`, and v2 returns a list of `errors`, each with a `title`. */
 function reasonIn(text: string): string {
   const said = asJson(text) as { message?: string; errors?: readonly { title?: string }[] } | null;
   return oneLine(said?.message ?? said?.errors?.[0]?.title ?? text, 160);

@@ -6,15 +6,15 @@ import { MedicError } from '../../domain/errors.js';
 import type { Published } from './publication.js';
 
 export interface OnBranch {
-  /** Of the file, below the folder. */
+  /** Path of the file, relative to the folder. */
   readonly path: string;
   readonly branch: string;
   readonly message: string;
 }
 
 /**
- * Commits one file to a branch, which is made from what is checked out if it is new. Neither the working tree nor the index of the
- * people is touched, and nothing is pushed.
+ * Commits one file to a branch. A new branch starts from the current HEAD. The user's working tree and index are not
+ * modified, and nothing is pushed.
  *
  * @throws MedicError `MEDIC_KNOWLEDGE_UNPUBLISHED`
  */

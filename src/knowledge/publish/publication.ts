@@ -1,13 +1,13 @@
-/** A post-mortem that a person wants others to read. */
+/** A post-mortem that a user wants to publish. */
 export interface Publication {
   readonly title: string;
-  /** Markdown without a head. */
+  /** Markdown without front matter. */
   readonly body: string;
-  /** Who said so. */
+  /** The user who requested publication. */
   readonly by: string;
 }
 
-/** Where it can be read now, and what else a person should know. */
+/** The location of the published document, with a note for the user. */
 export interface Published {
   readonly where: string;
   readonly note: string;

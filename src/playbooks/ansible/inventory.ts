@@ -1,7 +1,10 @@
 import { stringify } from 'yaml';
 import type { HostSettings } from '../../subject/settings.js';
 
-/** The hosts of medic.yaml as Ansible takes them, with the same ways to them. What has no way is left out. */
+/**
+ * Converts the hosts in medic.yaml into an Ansible inventory with the same connection settings. Hosts without a
+ * transport are omitted.
+ */
 export function inventoryOf(hosts: readonly HostSettings[]): string {
   const reached = hosts.filter(({ transport }) => transport !== 'none');
   return stringify({ all: { hosts: Object.fromEntries(reached.map((host) => [host.name, variablesOf(host)])) } });
@@ -11,7 +14,7 @@ type Variables = Record<string, string | number | boolean>;
 
 function variablesOf({ address, transport, ssh = {}, sudo }: HostSettings): Variables {
   const become: Variables = sudo ? { ansible_become: true } : {};
-  // As Ansible has it for this machine: the Python that runs Ansible.
+  // Use the Python that runs Ansible, as Ansible itself does for localhost.
   if (transport === 'local')
     return { ansible_connection: 'local', ansible_python_interpreter: '{{ ansible_playbook_python }}', ...become };
   return {

@@ -5,25 +5,25 @@ import { classify } from '../../policy/classify.js';
 import { findForbiddenLookup, getShortName, isAllowedLookup, leavesFolder } from './lookups.js';
 import type { Project } from './project.js';
 
-/** One task that a play can come to. */
+/** A task that a play can reach. */
 export interface Task {
   readonly name: string;
-  /** Without its collection when it is one of Ansible's own: `copy`. */
+  /** Module name. Built-in modules have no collection prefix, for example `copy`. */
   readonly module: string;
 }
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Where something is written: its file, and the folder from which a role has its own. */
+/** The location of a definition: its file and, inside a role, the role's folder. */
 interface Place {
   readonly file: string;
   readonly role?: string;
 }
 
 /**
- * Every task that a play can come to, in its roles and included files too. What could not be approved by its content, or not be
- * tried without a change, is refused: what runs elsewhere than on the target's host, is named at run time only, or ignores the
- * check mode.
+ * Returns every task that a play can reach, including those in roles and included files. Rejects anything that cannot
+ * be approved from its content or dry-run safely: tasks that run somewhere other than the target host, are named only
+ * at run time, or ignore check mode.
  *
  * @throws MedicError `MEDIC_CONFIG_*`
  */
@@ -38,11 +38,11 @@ const TASK_LISTS = ['pre_tasks', 'tasks', 'post_tasks', 'handlers'];
 const BLOCKS = ['block', 'rescue', 'always'];
 const INCLUDED_TASKS = ['include_tasks', 'import_tasks', 'include'];
 const INCLUDED_ROLES = ['include_role', 'import_role'];
-/** These read a file of this machine, which must be one of the project. */
+/** Modules that read a file on this machine. The file must be inside the project. */
 const READS_HERE = ['copy', 'template', 'unarchive', 'assemble', 'script', 'include_vars', 'patch'];
 const COMMANDS = ['command', 'shell', 'raw'];
 
-/** What a task may have beside its module. */
+/** Task keywords, which are the keys that a task may have besides its module. */
 const KEYWORDS = new Set(
   `action any_errors_fatal args async become become_exe become_flags become_method become_user changed_when check_mode collections
   connection debugger delay delegate_facts delegate_to diff environment failed_when ignore_errors ignore_unreachable listen local_action
@@ -107,7 +107,10 @@ class PlayReader {
     this.tasks.push({ name, module: used.module });
   }
 
-  /** What it does is done on the host that the plan is about, while the plan runs, and not when it is only tried. */
+  /**
+   * Rejects anything that could take effect on a host other than the target, after the plan has ended, or during a dry
+   * run.
+   */
   #staysThere(of: Fields, at: Place, name: string): void {
     if (of.delegate_to !== undefined || of.local_action !== undefined || of.connection !== undefined)
       this.#refuse(at, `${name} runs elsewhere than on its host (\`delegate_to\`, \`local_action\`, \`connection\`)`);
@@ -163,7 +166,7 @@ class PlayReader {
   #existing = (path: string): string[] =>
     ['yml', 'yaml'].map((end) => `${path}.${end}`).filter((file) => this.#project.files.has(file));
 
-  /** The file of the project that is meant: from the one that names it, or in its role. */
+  /** Resolves a reference to a project file, relative to the referring file, its role or the project folder. */
   #beside(at: Place, value: unknown, part = 'vars'): string {
     const name = this.#fixed(at, value);
     const folders = [posix.dirname(at.file), ...(at.role ? [`${at.role}/${part}`, at.role] : []), '.'];
@@ -179,7 +182,7 @@ class PlayReader {
   #parse(file: string): unknown {
     const text = this.#project.files.get(file)?.toString('utf8');
     if (text === undefined) return this.#refuse({ file }, 'there is no such file');
-    // Ansible's own tags are text.
+    // Ansible's custom YAML tags are read as plain text.
     const document = parseDocument(text, { logLevel: 'silent' });
     const [error] = document.errors;
     return error ? this.#refuse({ file }, error.message, 'MEDIC_CONFIG_SYNTAX') : document.toJS({ maxAliasCount: 100 });
@@ -214,7 +217,7 @@ function named(of: Fields, names: readonly string[]): { readonly value: unknown 
   return key === undefined ? null : { value: of[key] };
 }
 
-/** As Ansible reads it. */
+/** Checks whether a value is true by Ansible's rules for booleans. */
 const isTrue = (value: unknown): boolean => /^(true|yes|on)$/i.test(String(value));
 
 const fileOf = (value: unknown): unknown => (typeof value === 'string' ? value.split(' ')[0] : fieldsOf(value).file);

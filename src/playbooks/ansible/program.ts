@@ -4,25 +4,25 @@ import { basename, delimiter, dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { MedicError } from '../../domain/errors.js';
 
-/** What a private one is made with; it needs Python 3.11 or newer here and 3.8 or newer on the hosts. */
+/** Package used for a private installation. It needs Python 3.11 or later locally, and 3.8 or later on the hosts. */
 const ANSIBLE_CORE = 'ansible-core==2.18.19';
 const MAKING_MS = 600_000;
 const ASKING_MS = 20_000;
 
 export interface Ansible {
-  /** The folder of its programs. */
+  /** The folder that contains the Ansible executables. */
   readonly bin: string;
   /** `ansible-playbook [core 2.18.19]` */
   readonly version: string;
 }
 
 export interface AnsibleSearch {
-  /** For the private one. */
+  /** Folder of the private installation. */
   readonly folder: string;
   readonly path: string;
 }
 
-/** The Ansible of PATH, else the private one; `null`: there is none. */
+/** Finds Ansible on PATH, falling back to the private installation. Returns `null` if there is neither. */
 export async function findAnsible({ folder, path }: AnsibleSearch): Promise<Ansible | null> {
   const places = [...path.split(delimiter).filter((place) => place !== ''), join(folder, 'bin')];
   for (const bin of places) {
@@ -31,13 +31,13 @@ export async function findAnsible({ folder, path }: AnsibleSearch): Promise<Ansi
       ...{ reject: false, timeout: ASKING_MS, stdin: 'ignore' },
       env: { PATH: path },
     });
-    // A machine that is busy for so long has it all the same.
+    // A timeout only means that the machine is busy. Ansible is still installed.
     if (exitCode === 0 || timedOut) return { bin, version: stdout.split('\n')[0] ?? '' };
   }
   return null;
 }
 
-/** As {@link findAnsible}; where there is none a private one is made, from PyPI. Throws `MEDIC_ANSIBLE_MISSING`. */
+/** Like {@link findAnsible}, but installs a private copy from PyPI if none is found. Throws `MEDIC_ANSIBLE_MISSING`. */
 export async function provideAnsible(search: AnsibleSearch, tell: (what: string) => void): Promise<Ansible> {
   const found = await findAnsible(search);
   if (found) return found;
@@ -56,7 +56,11 @@ export async function provideAnsible(search: AnsibleSearch, tell: (what: string)
   );
 }
 
-/** @returns why it could not be made */
+/**
+ * Installs Ansible in a new virtual environment.
+ *
+ * @returns The reason for a failure, or `null` on success.
+ */
 async function make(folder: string): Promise<string | null> {
   const asked = { reject: false, timeout: MAKING_MS, stdin: 'ignore', all: true } as const;
   const steps = [
@@ -70,7 +74,10 @@ async function make(folder: string): Promise<string | null> {
   return null;
 }
 
-/** By a link: its programs know the folder in which they were made, and whoever makes one at the same moment breaks none. */
+/**
+ * Activates an installation through a symlink. Its executables depend on the folder they were created in, and
+ * concurrent installations must not break each other.
+ */
 async function putInPlace(fresh: string, folder: string): Promise<void> {
   const link = `${fresh}.link`;
   await symlink(basename(fresh), link);

@@ -3,10 +3,10 @@ import { lstat, readdir, readFile } from 'node:fs/promises';
 import { join, relative, sep } from 'node:path';
 import { MedicError } from '../../domain/errors.js';
 
-/** A folder of Ansible: what a play in it can load lies in it. */
+/** An Ansible project folder, which contains everything that its plays can load. */
 export interface Project {
   readonly folder: string;
-  /** By their path from the folder, with `/`. */
+  /** File contents by relative path, with `/` separators. */
   readonly files: ReadonlyMap<string, Buffer>;
   /** The files that are executable and start with `#!`. Ansible runs an inventory only if it is one of these. */
   readonly scripts: ReadonlySet<string>;
@@ -15,10 +15,10 @@ export interface Project {
 
 const MOST_FILES = 2_000;
 const MOST_BYTES = 32 * 1024 * 1024;
-/** Of versions and editors; nothing is loaded from there. */
+/** Version control and tooling folders, from which nothing is loaded. */
 const SKIPPED = /^(\.git|\.github|\.venv|node_modules|__pycache__)$/;
 
-/** Reads the whole folder. Throws `MEDIC_CONFIG_UNREADABLE` for one that is too large, or that has a link in it. */
+/** Reads the whole folder. Throws `MEDIC_CONFIG_UNREADABLE` if it is too large or contains a symlink. */
 export async function readProject(folder: string): Promise<Project> {
   const files = new Map<string, Buffer>();
   const scripts = new Set<string>();

@@ -1,4 +1,7 @@
-/** Where Ansible would load from outside of the folder that was approved. Lists of folders, from that folder. */
+/**
+ * Search path settings through which Ansible could load files from outside the approved folder. The values are folder
+ * lists relative to that folder.
+ */
 const WITHIN: Readonly<Record<string, string>> = {
   roles_path: 'roles',
   collections_path: 'collections',
@@ -25,7 +28,7 @@ const WITHIN: Readonly<Record<string, string>> = {
   ),
 };
 
-/** Each task's result stands in the output as JSON. */
+/** Settings that Medic enforces. They also make Ansible print each task's result as JSON. */
 const OURS = {
   ...WITHIN,
   collections_scan_sys_path: 'false',
@@ -35,8 +38,8 @@ const OURS = {
 };
 
 /**
- * The `ansible.cfg` of the people with what decides where Ansible loads from, so that what was approved is all that there is. Their other
- * settings stay.
+ * Overrides the search paths in the user's `ansible.cfg`, so that Ansible can load only what was approved. The user's
+ * other settings are preserved.
  */
 export function settingsWithin(own: string): string {
   const lines = own.split(/\r?\n/);

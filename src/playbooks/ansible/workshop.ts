@@ -9,17 +9,17 @@ import type { Project } from './project.js';
 import { REQUIRE_HOST_PLUGIN } from './require-host.js';
 import { settingsWithin } from './settings.js';
 
-/** A play that lies ready to run, apart from the files that people edit. */
+/** A play that is ready to run from a copy, separate from the files that users edit. */
 export interface ReadyPlay {
-  /** The command line for one host, as a person would type it. */
+  /** Returns the command line for one host, as an operator would type it. */
   command(host: string, variables: Readonly<Record<string, unknown>>): string;
 }
 
-/** The same, tried without a change. */
+/** Converts a play's command line into a dry run. */
 export const asTrial = (command: string): string =>
   command.replace('ansible-playbook ', 'ansible-playbook --check --diff ');
 
-/** Inventories by the names that people give them; else the hosts of medic.yaml are the inventory. */
+/** Conventional inventory names. If the project has none of them, the hosts in medic.yaml are used as the inventory. */
 const INVENTORIES = [
   'inventory',
   'inventory.yaml',
@@ -32,10 +32,10 @@ const INVENTORIES = [
 ];
 
 /**
- * Puts a copy of the play's folder where nobody changes it, under the hash of its content: what runs is what was approved, whatever is
- * edited meanwhile.
+ * Copies the play's folder to a private location named by its content hash. What runs is then exactly what was
+ * approved, even if the original is edited.
  *
- * @param folder - for such copies
+ * @param folder - The directory that stores these copies.
  */
 export async function makeReady(
   { play, project }: { readonly play: string; readonly project: Project },
@@ -64,7 +64,7 @@ export async function makeReady(
   };
 }
 
-/** Whole or not at all, whoever else keeps the same at the same time. */
+/** Stores the files atomically, even if another process stores the same files concurrently. */
 async function keep(
   files: ReadonlyMap<string, string | Buffer>,
   scripts: ReadonlySet<string>,

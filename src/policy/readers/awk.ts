@@ -1,27 +1,29 @@
 import type { Finding } from './reader.js';
 
-/** What starts programs, opens files of its own choice, or tells the environment. */
+/** Matches awk features that start programs, open arbitrary files or reveal the environment. */
 const REACHES_OUT =
   /\bsystem\s*\(|\bgetline\b|\b(ENVIRON|PROCINFO|SYMTAB|FUNCTAB|ARGV|ARGC|ARGIND)\b|@|\bfunc(tion)?\b|\\/;
 
-/** `for (i = 1; i <= NF; i++)` */
+/** Matches a counting loop such as `for (i = 1; i <= NF; i++)`. */
 const COUNTS =
   /\bfor\s*\(\s*(\w+)\s*=\s*\w+\s*;\s*\1\s*<=?\s*(\d{1,5}|[A-Za-z_]\w*)\s*;\s*(?:\1\s*\+\+|\+\+\s*\1)\s*\)/g;
 
-/** A program of awk that only computes and prints: it writes no file, starts nothing, and its loops end. */
+/**
+ * Checks that an awk program only computes and prints: it writes no file, starts no program, and its loops terminate.
+ */
 export function awkReads(program: string): Finding {
   const code = codeOf(program);
   if (code === null || REACHES_OUT.test(code) || redirects(code)) return 'unknown';
   return ends(code) && !/%[-+ 0#]*\d{5}/.test(program) ? 'reads' : { ask: 'its program may not end' };
 }
 
-/** Of all its loops together. */
+/** Maximum number of iterations across all loops in a program. */
 const MOST_ROUNDS = 1_000_000;
 
 const WORD = /^[A-Za-z_]\w*/;
 const BEFORE_EXPRESSION = /^(print|printf|return|in|else|exit|delete)$/;
 
-/** The program with its strings and patterns emptied; `null` when a slash could be read in two ways. */
+/** Returns the program with its strings and regular expressions emptied, or `null` if a slash is ambiguous. */
 function codeOf(program: string): string | null {
   let code = '';
   let last = '';
@@ -47,20 +49,20 @@ function tokenAt(rest: string): string | null {
   return /^(#[^\n]*|[ \t]+|[A-Za-z_]\w*|\d+(\.\d+)?|\+\+|--)/.exec(rest)?.[0] ?? rest.charAt(0);
 }
 
-/** Awks differ in how they read a slash in brackets. */
+/** Reads a regular expression literal. Rejects a slash inside brackets, which awk implementations parse differently. */
 const patternAt = (rest: string): string | null => {
   const pattern = /^\/(?:[^/\\\n]|\\.)*\//.exec(rest)?.[0] ?? null;
   return pattern && /\[[^\]]*$/.test(pattern) ? null : pattern;
 };
 
-/** Behind a value it divides, elsewhere it begins a pattern. */
+/** Determines the meaning of a slash. It is division after a value, and starts a regular expression elsewhere. */
 function slashAfter(last: string): 'divides' | 'begins' | 'unclear' {
   if (last === 'condition)' || last === '++' || last === '--') return 'unclear';
   if (WORD.test(last)) return BEFORE_EXPRESSION.test(last) ? 'begins' : 'divides';
   return /^[\d")\]$]/.test(last) ? 'divides' : 'begins';
 }
 
-/** `print > file` and `print | command`; a comparison stands in parentheses or outside of an action. */
+/** Detects `print > file` and `print | command`. A `>` in parentheses or outside an action is a comparison. */
 function redirects(code: string): boolean {
   if (/\|/.test(code.replaceAll('||', ''))) return true;
   let braces = 0;
@@ -75,9 +77,12 @@ function redirects(code: string): boolean {
   return false;
 }
 
-/** Its loops go over a list, or count up to something that stays as it is; and no text doubles with each line. */
+/**
+ * Checks that every loop iterates over an array or counts up to a fixed bound, and that no string doubles with each
+ * input line.
+ */
 function ends(code: string): boolean {
-  // Wide columns, and a text that grows in a loop, take all memory.
+  // Very wide columns, or a string that grows in a loop, can exhaust memory.
   if (/\b(while|do)\b/.test(code) || code.split(/[;{}\n]/).some(doubles)) return false;
   const counted = [...code.matchAll(COUNTS)];
   const rounds = counted.reduce((product, [, , bound]) => product * (Number(bound) || 1), 1);
@@ -90,7 +95,7 @@ function ends(code: string): boolean {
   return fixed.every((name) => !sets(rest, name)) && !(fixed.includes('NF') && /\$[^=;}]*[^=!<>]=[^=]/.test(rest));
 }
 
-/** `x = x x` */
+/** Detects a statement that doubles a string, such as `x = x x`. */
 function doubles(statement: string): boolean {
   const [, name = '', value = ''] = /(\w+)\s*=(?!=)(.*)$/.exec(statement) ?? [];
   return (value.match(/\w+/g) ?? []).filter((word) => word === name).length > 1;

@@ -4,7 +4,7 @@ import { jqReads } from './jq.js';
 import type { Argument, Reader } from './reader.js';
 import { sedReads } from './sed.js';
 
-/** A pattern or program comes first, unless an option has it. */
+/** Declares that the first operand is a pattern or program, unless one of `options` supplies it. */
 const after =
   (first: Argument, ...options: string[]) =>
   (given: readonly Given[]): readonly Argument[] =>
@@ -54,10 +54,10 @@ const COMPRESSED_GREP: Reader = { ...GREP, flags: 'abcEFGHhiIlLnoPqsvwxz', desce
 
 const JSON_TOOL: Reader = { values: { m: /^json\.tool$/ }, operands: ['file'], most: 1, must: 'm', order: 'first' };
 
-/** Logs of services and of the system, not those of logins. */
+/** Matches service and system logs, but not authentication logs. */
 const LOG = /^\/(?!.*\/(?:\.|auth|secure|audit|sudo))(?:var\/log|[\w./-]+\/log)\/(?:[\w-]+\/)*[\w-]+(?:\.log[\w.-]*)?$/;
 
-/** What may be read as root: there are no rights then that would keep a secret. */
+/** Readers that may run as root. They are limited to logs, because file permissions no longer protect secrets. */
 export const LOG_READERS: Readonly<Record<string, Reader>> = {
   cat: { flags: 'n', operands: [LOG] },
   head: { ...LINES, operands: [LOG] },
@@ -66,7 +66,7 @@ export const LOG_READERS: Readonly<Record<string, Reader>> = {
   grep: { flags: 'abcEFHhiIlLnoPqsvwx', digits: true, values: { 'A B C e m': 'text' }, operands: ['text', LOG] },
 };
 
-/** Programs that show the content of files, or what comes by their standard input. */
+/** Programs that print the contents of files or of standard input. */
 export const FILE_READERS: Readonly<Record<string, Reader>> = {
   cat: { flags: 'AbEensTtuv', longs: ['number', 'show-all'], operands: ['file'] },
   head: LINES,
@@ -135,7 +135,7 @@ export const FILE_READERS: Readonly<Record<string, Reader>> = {
     values: { 'e expression': sedReads },
     operands: after(sedReads, 'e', 'expression'),
   },
-  // Behind `-m` everything is the module's own.
+  // Everything after `-m` is passed to the module.
   python3: JSON_TOOL,
   python: JSON_TOOL,
   jq: {

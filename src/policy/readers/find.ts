@@ -1,7 +1,7 @@
 import type { CommandRow, Word } from '../row.js';
 import { classifyReader, type Reader } from './reader.js';
 
-/** What it looks for and prints; no `-delete`, `-fprint` and the like. */
+/** The `find` options that only search and print. Excludes `-delete`, `-fprint` and similar. */
 const FIND: Reader = {
   dashes: 'one',
   longs: [
@@ -36,7 +36,7 @@ const FIND: Reader = {
   operands: ['place'],
 };
 
-/** What its `-exec` starts is judged on its own. */
+/** Classifier for `find`. Commands started by `-exec` are classified separately. */
 export const FIND_ROW: CommandRow = {
   program: 'find',
   classify: (argv, _, inventory) => classifyReader({ ...argv, words: withoutExec(argv.words) }, FIND, inventory),

@@ -3,12 +3,12 @@ import { opennessOf } from '../rows/secret-places.js';
 import { literal } from '../shell/words.js';
 import { type Finding, type Reader, rowsOfVerbs } from './reader.js';
 
-/** Where git reads the source of a subject, without any configuration that a repository brings along. */
+/** The host on which git reads a subject's source code, without any configuration supplied by the repository. */
 export const SOURCE_HOST = 'source';
 
 /**
- * A revision, a range of them, a path in the repository, or both as `REV:PATH`. A path that leads out of the repository would make
- * `git diff` compare files of the machine.
+ * Checks a revision, a revision range, a repository path or `REV:PATH`. A path outside the repository would make `git
+ * diff` compare arbitrary files on the machine.
  */
 function inRepository(text: string): Finding {
   const path = text.replace(/^[^:]*:/, '');
@@ -16,7 +16,7 @@ function inRepository(text: string): Finding {
   return opennessOf(literal(`/source/${path}`)) === 'open' ? 'reads' : { ask: `${path} may hold secrets` };
 }
 
-/** `%G` has signatures checked by another program. */
+/** Excludes `%G`, which runs an external program to verify signatures. */
 const FORMAT = /^(?!.*%G)/s;
 
 const DIFF: Reader = {
@@ -82,7 +82,10 @@ const VERBS: Readonly<Record<string, Reader>> = {
   'for-each-ref': { values: { 'sort format count contains points-at': FORMAT }, operands: ['text'] },
 };
 
-/** Reads of a repository. Anywhere else its configuration may have git run anything. */
+/**
+ * Classifiers for read-only git commands on the source host. Anywhere else, repository configuration could make git run
+ * anything.
+ */
 export const GIT_ROWS: readonly CommandRow[] = rowsOfVerbs('git', { order: 'mixed' }, VERBS).map((row) => ({
   ...row,
   classify: (argv, host, inventory) => {

@@ -1,6 +1,9 @@
 import type { Finding } from './reader.js';
 
-/** A filter of jq that ends, loads no file and does not tell the environment. Strings count too, as they may hold filters. */
+/**
+ * Checks that a jq filter terminates, loads no file and does not reveal the environment. Strings are checked too,
+ * because they can contain filters.
+ */
 export function jqReads(filter: string): Finding {
   if (/(?<![.\w"])(import|include|input_filename|get_search_list|modulemeta|\$__prog_args)\b/.test(filter))
     return 'unknown';
@@ -16,6 +19,6 @@ function ends(filter: string): boolean {
   if (!ranges.every(([, of = '']) => /^\s*(\d{1,5}\s*;\s*)?(\d{1,5}|length)\s*$/.test(of))) return false;
   const rounds = ranges.reduce((product, [, of = '']) => product * (Number(of.replace(/^.*;/, '')) || 1), 1);
   if (rounds > 1_000_000 || (/\b(reduce|foreach)\b/.test(filter) && /\.\s*\+\s*\./.test(filter))) return false;
-  // A text times a large number, or a large place in a list, takes all memory.
+  // Multiplying a string by a large number, or using a large array index, can exhaust memory.
   return !/\*\s*(\d{5}|\d+e|\.\.)|\d{5}\s*\*|\d+e\d+\s*\*|\[\s*(\d{6}|\d+e)/i.test(filter);
 }

@@ -6,7 +6,10 @@ import { repeated } from './samples.js';
 
 const PORTS = /^\d{1,5}$/;
 
-/** What a machine's network is like, and whether hosts of the inventory answer. Asking for a name sends it to others, too. */
+/**
+ * Programs that inspect a machine's network or probe hosts in the inventory. DNS lookups are restricted too, because
+ * they send the name to other servers.
+ */
 export const NETWORK_READERS: Readonly<Record<string, Reader>> = {
   ss: {
     flags: 'aeHilmnoprstuwxz460OMSZb',
@@ -108,7 +111,7 @@ function lists(): Reader {
   };
 }
 
-/** `+short`, a type of record, `@server`, or a name. */
+/** Checks a `dig` operand, which is an option such as `+short`, a record type, `@server` or a name. */
 function askedOfNames(text: string, inventory: Inventory): Finding {
   if (/^\+(no)?[a-z]+(=\d+)?$/.test(text) || /^(A|AAAA|SRV|PTR|CNAME|NS|SOA|MX|TXT|ANY|IN)$/.test(text)) return 'reads';
   return checkHost(text.replace(/^@/, ''), inventory);

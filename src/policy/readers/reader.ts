@@ -6,11 +6,15 @@ import { type Given, isOneWord, type OptionSpec, type Options, readOptions } fro
 import { isLiteral, literal } from '../shell/words.js';
 
 /**
- * What an argument is, and so what is asked of it.
+ * The kind of an argument, which determines how it is checked.
  *
- * `text`: nothing but what it says. `file`: its content is shown. `place`: only names and attributes are. `host`: something is
- * sent there, so it has to be in the inventory; also several, and `host:port`. A pattern: only what matches is known to read. A number: the
- * most that it may be for the program to end soon. A function: a language of its own.
+ * - `text`: plain text with no further meaning.
+ * - `file`: a file whose content is shown.
+ * - `place`: a path of which only names and attributes are shown.
+ * - `host`: one or more hosts or `host:port` pairs. Traffic is sent there, so they must be in the inventory.
+ * - A regular expression: only matching values are known to be read-only.
+ * - A number: the largest value with which the program still finishes quickly.
+ * - A function: checks an argument that is written in its own language.
  */
 export type Argument =
   | 'text'
@@ -21,51 +25,64 @@ export type Argument =
   | number
   | ((text: string, inventory: Inventory) => Finding);
 
-/** `reads`; or it does, but a person is asked, for the reason that is given; or it may do anything. */
+/**
+ * The result of a check: read-only (`reads`), read-only but needing approval for the given reason (`ask`), or capable
+ * of anything (`unknown`).
+ */
 export type Finding = 'reads' | 'unknown' | { readonly ask: string };
 
 /**
- * A program that only reads with exactly these arguments. An option that does not stand here may write, run something or talk to
- * anybody, so with it the program is a mutation of unknown reach.
+ * Describes the exact arguments with which a program is read-only. An unlisted option could write, run commands or
+ * contact any host, so it makes the command a mutation of unknown reach.
  */
 export interface Reader extends Omit<OptionSpec, 'valued' | 'longValued'> {
-  /** Options with a value: names between spaces, letters or long ones, and what their value is. */
+  /**
+   * Options that take a value. Each key is a space-separated list of short or long names, mapped to the kind of their
+   * value.
+   */
   readonly values?: Readonly<Record<string, Argument>>;
-  /** Its operands in order; the last kind stands for all that follow. Absent: it takes none. */
+  /**
+   * The kinds of the operands, in order. The last kind applies to all remaining operands. If omitted, the program takes
+   * none.
+   */
   readonly operands?: readonly Argument[] | ((given: readonly Given[]) => readonly Argument[]);
-  /** More operands than this are not read (`uniq IN OUT` writes its second). */
+  /** Maximum number of operands in a read-only call. For example, `uniq IN OUT` writes to its second. */
   readonly most?: number;
-  /** Fewer say something else. */
+  /** Minimum number of operands. With fewer, the command means something else. */
   readonly least?: number;
-  /** Options with which it goes on for ever, like `-f`. */
+  /** Options that make the program run forever, such as `-f`. */
   readonly endless?: readonly string[];
-  /** Without this option it does something else. */
+  /** An option without which the program is not read-only. */
   readonly must?: string;
-  /** Without this option it does not end, or waits for somebody at a terminal. */
+  /** An option without which the program does not terminate or waits for terminal input. */
   readonly needs?: string;
-  /** With one of these options its files are folders that it reads whole. */
+  /** Options that make the program read its file operands recursively as folders. */
   readonly descends?: readonly string[];
-  /** How long it waits by itself, in seconds; `Infinity`: it does not end. */
+  /** Returns how long the program waits, in seconds, or `Infinity` if it never terminates. */
   readonly seconds?: (options: Options) => number;
   readonly only?: (options: Options) => Finding;
-  /** Whatever its arguments are, it shows no content of files. So they may be decided at run time. */
+  /** The program never shows file contents, whatever its arguments, so they may be decided at run time. */
   readonly harmless?: true;
 }
 
-/** Nobody types more of awk, sed or jq on one line. */
+/** Maximum length of an awk, sed or jq program. Real one-liners are shorter. */
 const LONGEST_PROGRAM = 2_000;
 
-/** Longer than any look may take. */
+/** Maximum time that a query may wait, in seconds. */
 export const LONGEST_SECONDS = 60;
 
-/** One row for each program of a table. */
+/** Creates one classifier for each program in a table. */
 export const rowsOf = (readers: Readonly<Record<string, Reader>>): readonly CommandRow[] =>
   Object.entries(readers).map(([program, reader]) => ({
     program,
     classify: (argv, _, inventory) => classifyReader(argv, reader, inventory),
   }));
 
-/** @returns `null` when it is not known to only read */
+/**
+ * Classifies a command against a reader's description.
+ *
+ * @returns `null` if the command is not known to be read-only.
+ */
 export function classifyReader({ words, folder }: Argv, reader: Reader, inventory: Inventory): CommandClass | null {
   const options = readOptions(words.slice(1), specOf(reader));
   if (!options) return reader.harmless && !words.every(isLiteral) ? READ : null;
@@ -92,7 +109,7 @@ const TOO_LONG = `it takes longer than ${LONGEST_SECONDS} s`;
 
 const specs = new WeakMap<Reader, OptionSpec>();
 
-/** Options as the splitter takes them, made once. */
+/** Converts a reader into an option specification for the parser, and caches it. */
 function specOf(reader: Reader): OptionSpec {
   const known = specs.get(reader);
   if (known) return known;
@@ -111,8 +128,8 @@ function specOf(reader: Reader): OptionSpec {
 }
 
 /**
- * A program whose first words say what it does, like `kubectl get`: a row for each of them. Verbs stand in the keys, those of one kind
- * with a comma between them, and each of their words is a pattern.
+ * Creates one classifier per subcommand for a program such as `kubectl`. Each key lists subcommands of the same kind,
+ * separated by commas. Each word of a subcommand is a regular expression.
  */
 export const rowsOfVerbs = (
   program: string,
@@ -165,11 +182,11 @@ function checkOperands(options: Options, reader: Reader, { inventory, folder }: 
   });
 }
 
-/** A relative path where its folder is known. */
+/** Resolves a relative path if the working directory is known. */
 export const inFolder = (word: Word, folder: string | undefined): Word =>
   folder === undefined || word.pipe || /^[-/]/.test(word.text) ? word : { ...word, text: `${folder}/${word.text}` };
 
-/** All files below a folder, or those that `--include` names. */
+/** Returns a pattern for all files under a folder, or for those that `--include` selects. */
 function allBelow(word: Word, given: readonly Given[]): Word {
   const include = given.filter(({ name }) => name === 'include').map(({ value }) => value ?? '');
   const last = include.length === 1 ? `/${include[0]}` : '';
@@ -194,7 +211,7 @@ function checkFile(word: Word): Finding {
   return openness === 'secret' ? { ask: `${word.text} may hold secrets, or not end` } : 'unknown';
 }
 
-/** Another process's root and working folder are other names for places that may be closed. */
+/** Rejects dynamic paths and another process's root or working directory, which can be aliases for restricted paths. */
 const checkPlace = ({ text, dynamic }: Word): Finding =>
   dynamic || /^\/+proc\/+[^/]+\/+(root|cwd|task)(\/|$)/.test(text) ? 'unknown' : 'reads';
 
@@ -203,7 +220,7 @@ const checkNumber = (text: string, most: number): Finding => {
   return Number(text) <= most ? 'reads' : { ask: `${text} is more than ${most}, so it may take long` };
 };
 
-/** One host, or several with commas between them, each with or without a port. */
+/** Checks a comma-separated list of one or more hosts, each with an optional port. */
 export function checkHost(text: string, inventory: Inventory): Finding {
   for (const one of text.split(',')) {
     const host = /^(?:https?:\/\/)?(\[[\da-fA-F:.]+\]|[\w.-]+|[\da-fA-F]*:[\da-fA-F:.]+?)(?::\d+)?\/?$/.exec(one)?.[1];

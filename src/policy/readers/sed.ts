@@ -2,7 +2,10 @@ import type { Finding } from './reader.js';
 
 const ADDRESS = String.raw`(?:\d+(?:~\d+)?|\$|\/(?:[^/\\\n\[]|\\.|\[[^\]/\n]+\])+\/I?)`;
 const PLACE = String.raw`(?:${ADDRESS}(?:\s*,\s*(?:${ADDRESS}|\+\d+))?\s*!?\s*)?`;
-/** Between any of the usual delimiters; one of them in brackets is read differently by different seds. */
+/**
+ * Matches the two parts of a substitution, with any of the usual delimiters. A delimiter inside brackets is rejected,
+ * because sed implementations parse it differently.
+ */
 const PARTS = ['/', '|', '#', ',', '@', ':', '%']
   .map((mark) => {
     const part = String.raw`(?:[^\\\n\[\]${mark}]|\\.|\[[^\]${mark}\n]+\])*`;
@@ -13,6 +16,9 @@ const COMMAND = String.raw`(?:[pdqQ=lnN]\d*|s(?:${PARTS})[gpIi\d]*|y/(?:[^/\\\n]
 const STATEMENT = String.raw`\s*${PLACE}(?:${COMMAND}|\{\s*${COMMAND}(?:\s*;\s*${COMMAND})*\s*;?\s*\})\s*`;
 const SCRIPT = new RegExp(`^${STATEMENT}(?:[;\\n]${STATEMENT})*[;\\n]?\\s*$`);
 
-/** A script of sed that chooses and changes lines on their way out: no file (`w`, `r`), no program (`e`), no jump. */
+/**
+ * Checks that a sed script only selects and transforms output lines, without file access (`w`, `r`), command execution
+ * (`e`) or jumps.
+ */
 export const sedReads = (script: string): Finding =>
   SCRIPT.test(script.replace(/[ \t]+/g, ' ').replace(/\s*\n\s*/g, '\n')) ? 'reads' : 'unknown';

@@ -5,7 +5,7 @@ const UNIT = /^[A-Za-z0-9][\w@.:*\\-]*$/;
 const NAME = /^[\w][\w./:@-]*$/;
 const ENVIRONMENT = 'it shows the environment, where secrets may stand';
 
-/** Anything but what tells an environment. */
+/** Allows any property except those that reveal the environment. */
 const properties = (text: string): Finding => (/environ/i.test(text) ? { ask: ENVIRONMENT } : 'reads');
 
 const SYSTEMD: readonly CommandRow[] = [
@@ -113,7 +113,10 @@ const CONTAINERS: Readonly<Record<string, Reader>> = {
   },
 };
 
-/** Whoever has a secret of Kubernetes can read it; a whole list of everything may hold them. */
+/**
+ * Checks a Kubernetes resource argument. Secrets need approval, even within a list of resource types, because fetching
+ * one reveals its content.
+ */
 const resource = (text: string): Finding => {
   if (/(^|[,/])secrets?([./,]|$)/i.test(text)) return { ask: 'it shows secrets' };
   return NAME.test(text.replaceAll(',', '.')) ? 'reads' : 'unknown';
@@ -166,7 +169,7 @@ const KUBERNETES = rowsOfVerbs(
   },
 );
 
-/** Those that run services tell about them. */
+/** Classifiers for read-only commands of service managers and container tools. */
 export const SERVICE_ROWS: readonly CommandRow[] = [
   ...SYSTEMD,
   ...['docker', 'podman', 'crictl', 'nerdctl'].flatMap((program) => rowsOfVerbs(program, {}, CONTAINERS)),

@@ -11,7 +11,7 @@ const VOLUMES: Reader = {
   operands: [/^[\w/-]+$/],
 };
 
-/** What a machine, its processes and its file systems are like. None of them shows the content of a file. */
+/** Programs that inspect a machine, its processes and its file systems. None of them shows file contents. */
 export const SYSTEM_READERS: Readonly<Record<string, Reader>> = {
   ls: {
     flags: 'AaBCcdFfghGHiklLmNnopQRrSsTtUuvXxZ1',
@@ -69,7 +69,7 @@ export const SYSTEM_READERS: Readonly<Record<string, Reader>> = {
   },
   pgrep: { flags: 'aflnovxcw', values: { 'P u U d g s t': 'text' }, operands: ['text'] },
   pidof: { flags: 'sx', operands: ['text'] },
-  // With others it ends what it finds.
+  // With other options, `fuser` kills the processes that it finds.
   fuser: { flags: 'amuv46', values: { n: /^(file|tcp|udp)$/ }, operands: ['place'] },
   pstree: { flags: 'aclnpusTt', operands: ['text'] },
   pmap: { flags: 'xXdq', operands: [/^\d+$/] },
@@ -219,7 +219,7 @@ export const SYSTEM_READERS: Readonly<Record<string, Reader>> = {
   },
 };
 
-/** `seq LAST`, `seq FIRST LAST`, `seq FIRST STEP LAST`. */
+/** Checks that `seq LAST`, `seq FIRST LAST` or `seq FIRST STEP LAST` finishes quickly. */
 function endsCounting({ operands }: Options): Finding {
   const numbers = operands.map(({ text }) => Number(text));
   const [first, step, last] = [
@@ -232,7 +232,8 @@ function endsCounting({ operands }: Options): Finding {
 }
 
 /**
- * `ps aux`, and never `ps e`, which shows environments with their secrets. Behind an `o` columns follow.
+ * Allows `ps aux` but not `ps e`, which shows environments and their secrets. The operand after an `o` is a column
+ * list.
  */
 function psColumns({ operands }: Options): Finding {
   const texts = operands.map(({ text }) => text);
@@ -247,7 +248,7 @@ function psColumns({ operands }: Options): Finding {
     : 'unknown';
 }
 
-/** Without an option it turns swap on. */
+/** Requires an option, because `swapon` without one enables swap. */
 function listsSwap({ given }: Options): Finding {
   return given.length > 0 ? 'reads' : 'unknown';
 }

@@ -13,21 +13,21 @@ import { type Given, readOptions } from '../shell/options.js';
 import { isLiteral, literal } from '../shell/words.js';
 import { classifyHttp } from './http.js';
 
-/** How HTTP that a program sends is told apart: by the API that listens on its endpoint. */
+/** The rules for classifying HTTP requests that a program sends, based on the API that listens on the endpoint. */
 export interface HttpSenders extends Inventory {
   readonly httpRows: readonly HttpRow[];
 }
 
 /**
- * `curl` and `wget` count as the one HTTP call they send. With any other option they are unknown, and what may change something
- * then may change anything: addresses can hold patterns of their own.
+ * Classifies `curl` and `wget` as the single HTTP call that they send. An unrecognized option makes the command
+ * unknown. If it may also modify something, it could modify anything, because URLs can contain their own glob patterns.
  */
 export const httpSenderRows = (senders: HttpSenders): readonly CommandRow[] => [
   { program: 'curl', classify: (argv) => classifySent(argv, readCurl(argv), senders) },
   { program: 'wget', classify: (argv) => classifySent(argv, readWget(argv), senders) },
 ];
 
-/** What is sent, to an address that may be of any API. */
+/** An HTTP request to an endpoint whose API has not been determined yet. */
 interface Sent extends Omit<HttpCall, 'api'> {
   readonly endpoint: string;
 }
@@ -38,16 +38,19 @@ function classifySent({ words }: Argv, sent: Sent | null, senders: HttpSenders):
   const { httpRows } = senders;
   const api = apiAt(endpoint, senders);
   if (api !== undefined) return classifyHttp({ ...call, api }, httpRows);
-  // A name that the inventory does not know may lead to a member all the same.
+  // A name that is not in the inventory may still resolve to a member.
   const verdicts = httpRows.map((row) => classifyHttp({ ...call, api: row.api }, [row]));
   const worse = verdicts.find((verdict) => verdict.kind !== 'read' && verdict !== UNKNOWN_MUTATION);
   return worse ?? (call.method === 'GET' ? query(`${endpoint} is not in the inventory`) : null);
 }
 
-/** Options with which a request may be more than a GET. */
+/** Matches options that can make a request something other than a GET. */
 const SENDS = /^-[a-zA-Z]*[XdFTK]|^--(request|data|json|form|upload|config|method|post|body)/;
 
-/** Options that only shape the output or the way, and those that make the request; `-L`, `-K`, `-T`, `-x`, `-u` are not read. */
+/**
+ * Recognized curl options: those that only affect the output or connection, and those that build the request. `-L`,
+ * `-K`, `-T`, `-x` and `-u` are not recognized.
+ */
 const CURL = {
   flags: 'sSfikvgN46GI',
   valued: 'XmdHowE',
@@ -97,7 +100,10 @@ function readCurl({ words }: Argv): Sent | null {
   return toSent({ url: url.text + more, method, body: asks ? null : (data.at(-1) ?? null) });
 }
 
-/** An `@` makes curl read a file, `%output` write one, and a header may override the method. */
+/**
+ * Rejects unsafe option values. `@` makes curl read a file, `%output` makes it write one, and a header may override the
+ * method.
+ */
 function isHarmless({ name, value }: Given): boolean {
   if (name === 'o' || name === 'output') return value === '/dev/null' || value === '-';
   if (name === 'H' || name === 'header') return /^(Accept|Content-Type):/i.test(value ?? '');

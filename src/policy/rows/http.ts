@@ -2,8 +2,8 @@ import type { HttpCall } from '../../domain/diagnosis/query.js';
 import { type CommandClass, type HttpRow, UNKNOWN_MUTATION } from '../row.js';
 
 /**
- * Classifies an HTTP call by method and path, whatever sends it. Without a row a GET is a read, and everything else a
- * mutation of unknown reach.
+ * Classifies an HTTP call by method and path, regardless of the sender. Without a matching classifier, a GET is a read
+ * and anything else is a mutation of unknown reach.
  */
 export function classifyHttp(call: HttpCall, rows: readonly HttpRow[]): CommandClass {
   const path = call.path.replace(/[?#].*$/s, '');
@@ -14,7 +14,10 @@ export function classifyHttp(call: HttpCall, rows: readonly HttpRow[]): CommandC
   return call.method === 'GET' ? { kind: 'read' } : UNKNOWN_MUTATION;
 }
 
-/** HTTP clients drop dot segments, also encoded ones, so the path that was judged would not be the one that is sent. */
+/**
+ * Checks that a path is sent as written. HTTP clients remove dot segments, even encoded ones, so the checked path could
+ * differ from the one sent.
+ */
 function isPlainPath(path: string): boolean {
   if (!path.startsWith('/') || /[\\\s]/.test(path) || path.startsWith('//')) return false;
   const [route = ''] = path.split(/[?#]/);

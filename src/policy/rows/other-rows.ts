@@ -11,19 +11,22 @@ import { isPublic, onlyPrints } from '../shell/variables.js';
 import { isLiteral, literal } from '../shell/words.js';
 import { isReadable } from './secret-places.js';
 
-/** Builtins whose arguments cannot do harm; those that can are refused while flattening. */
+/** Builtins that are harmless with any arguments. Dangerous builtins are refused during flattening. */
 const BUILTINS = ['echo', 'true', 'false', ':', 'test', '[', 'read', 'exit', 'return', 'break', 'continue'];
 const QUIET_BUILTINS = ['shift', 'pwd', 'wait', 'unset', 'command', 'type', 'trap', 'times', 'jobs'];
 
 const ENVIRONMENT = query('it shows the environment, where secrets may stand');
 
-/** These take the whole host away, Medic's own or another. */
+/** Programs that shut down or restart a whole host, whether Medic's own or another. */
 const HOST_ENDERS = ['reboot', 'shutdown', 'poweroff', 'halt', 'kexec', 'telinit'];
 const ENDING_VERBS =
   /^(reboot|soft-reboot|poweroff|halt|kexec|exit|isolate|rescue|emergency|suspend|hibernate|hybrid-sleep|switch-root)$/;
 const BY_NAME = ['pkill', 'killall', 'skill', 'fuser'];
 
-/** Everything that is no plain reader: builtins, verbs, `find`, `awk`, and what is never allowed. */
+/**
+ * Classifiers for everything that is not a plain reader: builtins, commands such as `sudo` and `kill`, and commands
+ * that are always forbidden.
+ */
 export const OTHER_ROWS: readonly CommandRow[] = [
   ...[...BUILTINS, ...QUIET_BUILTINS].map((program) => row(program, () => READ)),
   row('printf', ({ words }) =>
@@ -55,13 +58,15 @@ function row(program: string, classify: (argv: Argv) => CommandClass | null): Co
 
 const forbid = (reason: string): CommandClass => ({ kind: 'forbidden', reason });
 
-/** Without arguments, or with `-p`, it prints them all. */
+/** Checks whether the command has specific arguments. With none, or with `-p`, it prints all variables. */
 const asks = ([, first]: readonly Word[]): boolean => first !== undefined && first.text !== '-p';
 
-/** Any other exported variable may mean something to the programs that follow. */
+/** Allows exporting only variables that affect output formatting. Any other could change what later programs do. */
 const exportsFormat = ({ text }: Word): boolean => onlyPrints(text.replace(/=.*$/s, ''));
 
-/** Which process a `kill` decided at run time would hit cannot be ruled on. */
+/**
+ * Classifies `kill`. A PID decided at run time is forbidden, because the policy cannot tell which process it would hit.
+ */
 function classifyKill({ words }: Argv): CommandClass | null {
   const args = words.slice(1).map(({ text }) => text);
   if (words.every(isLiteral)) return /^(-l( \w+)?|-0( [1-9]\d*)+)$/.test(args.join(' ')) ? READ : null;
@@ -73,7 +78,7 @@ const readsArguments = (args: readonly Word[]): boolean =>
     ({ name, value }) => !/^(a|arg-file)$/.test(name) || isReadable(literal(value ?? '')),
   );
 
-/** Programs that show no content of files but logs, so that it does not matter who may open them. */
+/** Programs that are safe to run as root, because the only file contents that they show are logs. */
 const AS_ROOT: readonly CommandRow[] = [
   ...rowsOf({ ...SYSTEM_READERS, ...NETWORK_READERS, ...LOG_READERS }),
   ...NETWORK_VERBS,

@@ -2,8 +2,8 @@ import type { Word } from '../row.js';
 import { isLiteral } from '../shell/words.js';
 
 /**
- * A path without its detours (`//`, `/./`, `/x/..`), so that two spellings of one place compare equal. Links are not
- * followed: policy is pure.
+ * Normalizes a path by resolving `//`, `/./` and `/x/..`, so that equivalent paths compare equal. Symlinks are not
+ * followed, because the policy does no I/O.
  */
 export function normalise(path: string): string {
   const kept: string[] = [];
@@ -15,16 +15,16 @@ export function normalise(path: string): string {
   return (path.startsWith('/') ? '/' : '') + kept.join('/');
 }
 
-/** `inner` is `outer` or lies below it; both normalised. */
+/** Checks whether `inner` equals `outer` or is under it. Both paths must be normalized. */
 export const isWithin = (inner: string, outer: string): boolean =>
   inner === outer || inner.startsWith(outer === '/' ? '/' : `${outer}/`);
 
-/** The folder that every expansion of a word lies in; the path itself when nothing is expanded. */
+/** Returns the folder that contains every expansion of a word, or the path itself if it has no expansions. */
 export function fixedPart(word: Word): string {
   const special = isLiteral(word) ? -1 : word.text.search(/[*?[@+!{$`~]/);
   if (special < 0) return normalise(word.text);
   return normalise(word.text.slice(0, word.text.lastIndexOf('/', special) + 1));
 }
 
-/** In a path, every file below the folder before it. Bash itself never makes that of two stars here. */
+/** Path segment that means every file under the preceding folder. Bash itself never gives `**` that meaning here. */
 export const EVERYTHING_BELOW = '**';

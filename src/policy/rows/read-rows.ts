@@ -6,7 +6,7 @@ import { SERVICE_ROWS } from '../readers/services.js';
 import { SYSTEM_READERS } from '../readers/system.js';
 import type { CommandRow } from '../row.js';
 
-/** Programs that only read, whatever the subject is. */
+/** Classifiers for programs that are read-only for any subject. */
 export const READ_ROWS: readonly CommandRow[] = [
   ...rowsOf({ ...FILE_READERS, ...SYSTEM_READERS, ...NETWORK_READERS }),
   FIND_ROW,

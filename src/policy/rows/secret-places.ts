@@ -2,8 +2,8 @@ import type { Word } from '../row.js';
 import { EVERYTHING_BELOW, normalise } from './paths.js';
 
 /**
- * Where secrets, other processes' insides, raw devices and endless files are found. `*` is any name; what lies below is
- * closed, too.
+ * Restricted paths: secrets, process internals, raw devices and endless files. `*` matches any name. Everything under
+ * these paths is also restricted.
  */
 const CLOSED = [
   ...['root', 'cwd', 'exe', 'fd', 'fdinfo', 'mem', 'environ', 'map_files', 'task'].map((name) => `/proc/*/${name}`),
@@ -22,14 +22,14 @@ const CLOSED = [
   ],
 ].map((path) => path.slice(1).split('/'));
 
-/** Other names of some of them. */
+/** Paths under `/dev` that are treated like standard input, and so are allowed. */
 const ALIASES: Readonly<Record<string, string>> = { '/dev/stdin': '-', '/dev/null': '-' };
 
-/** Names behind which secrets lie wherever they stand. */
+/** File and folder names that indicate secrets in any location. */
 const SECRET =
   /^\.(ssh|aws|azure|gnupg|kube|docker|config|netrc|pgpass|my\.cnf|mylogin\.cnf|\w*history|git-credentials|env(\..+)?|vault-token)$|^id_(rsa|dsa|ecdsa|ed25519)$|_key$|[-_.]?key\.pem$|\.(key|p12|pfx|jks|keystore|keytab|kdbx|ovpn)$|^(credentials?|secrets?|passwords?|passwd-s3fs|tokens?)(\.\w+)?$/i;
 
-/** One name of each kind, for patterns that could match it. */
+/** One example of each kind of secret name, used to test whether a glob could match it. */
 const SECRETS = [
   ...[
     '.ssh',
@@ -58,16 +58,18 @@ const SECRETS = [
   ],
 ];
 
-/** Nobody keeps keys there, so that patterns and searches may read all of it. */
+/** Folders that are not used for keys, so globs and recursive searches may read everything in them. */
 const OPEN =
   /^\/(var\/log|etc\/(systemd|sysctl\.d|logrotate\.d|cron\.d)|usr\/(share|lib)|lib\/systemd)(\/|$)|\/(logs?|conf)(\/|$)/;
 
-/** `open`: a read may show its content. `secret`: it may show what nobody should see. `unknown`: only the run decides what it is. */
+/**
+ * Access level of a path. `open` may be read, `secret` may reveal sensitive data, and `unknown` is decided at run time.
+ */
 export type Openness = 'open' | 'secret' | 'unknown';
 
 /**
- * May a read open this path? It must be absolute, since the folder it would be read from is not part of the command,
- * and nothing that it could stand for may be closed.
+ * Determines whether a query may read this path. The path must be absolute, because the working directory is not part
+ * of the command. It must also be unable to match any restricted path.
  */
 export function opennessOf(word: Word): Openness {
   if (word.pipe || word.text === '-' || ALIASES[word.text] === '-') return 'open';
@@ -95,14 +97,20 @@ export const isReadable = (word: Word): boolean => opennessOf(word) === 'open';
 
 const never: Matches = () => false;
 
-/** All below a folder: where nothing is closed, or where the names that are looked for are none of a secret. */
+/**
+ * Checks whether a folder may be read recursively. Either it contains nothing restricted, or the file name pattern
+ * cannot match a secret.
+ */
 function isOpenTree(path: string, last: Matches): boolean {
   if (OPEN.test(path)) return true;
   if (/^\/(proc|sys|dev|run|\*)/.test(path) || path.endsWith(EVERYTHING_BELOW)) return false;
   return ![...SECRETS, ...CLOSED.map((closed) => closed.at(-1) ?? '')].some((name) => name !== '*' && last(name));
 }
 
-/** Whether a pattern could match a name. What is not read exactly (classes, extended patterns) counts as matching anything. */
+/**
+ * Returns a function that tests whether a glob could match a name. Character classes and extended globs are assumed to
+ * match anything.
+ */
 function matcherOf(segment: string): Matches {
   const rough = segment.replace(/(\[|[@+!?*]\().*$/s, '*');
   const source = rough

@@ -3,26 +3,29 @@ import { programOf } from '../shell/carriers.js';
 import { isLiteral, literal } from '../shell/words.js';
 import { fixedPart, isWithin, normalise } from './paths.js';
 
-/** What belongs to Medic and to the Temporal server it runs on; whoever starts them knows it. */
+/** The resources that belong to Medic and its Temporal server. The code that starts them supplies this. */
 export interface SelfScope {
-  /** Absolute: the home folder with journal, evidence and credentials, policies/, agents/, playbooks/, the chaos journal. */
+  /**
+   * Absolute paths: the home directory (journal, evidence and credentials), policies/, agents/, playbooks/ and the
+   * chaos journal.
+   */
   readonly paths: readonly string[];
-  /** `host:port` of Temporal, of its UI, of Medic's own ports. */
+  /** `host:port` of Temporal, its UI and Medic's own listeners. */
   readonly endpoints: readonly string[];
-  /** Names of their programs: `medic`, `temporal`, `labd`. */
+  /** Their program names: `medic`, `temporal`, `labd`. */
   readonly programs: readonly string[];
   readonly pids: readonly number[];
 }
 
 /**
- * `named`: what the words name. `below`: also everything below a folder they name, for programs that descend into it or
- * whose doings are not known (`rm -rf /home`).
+ * The depth of a path check. `named` covers only the paths that the words name. `below` also covers everything under a
+ * named folder, for programs that recurse or whose behaviour is unknown (`rm -rf /home`).
  */
 export type Depth = 'named' | 'below';
 
 /**
- * What of Medic itself an argv would touch, in words; `null` when nothing is seen. It looks at every word of every
- * program, so it also finds a path within an argument (`python3 -c "open('/home/m/.medic/journal')"`).
+ * Describes which of Medic's own resources an argv would touch, or returns `null` if none is detected. It scans every
+ * word of every program, so it also finds a path inside an argument (`python3 -c "open('/home/m/.medic/journal')"`).
  */
 export function touchesSelf(argv: Argv, scope: SelfScope, depth: Depth): string | null {
   const program = programOf(argv.words);
@@ -31,7 +34,7 @@ export function touchesSelf(argv: Argv, scope: SelfScope, depth: Depth): string 
   return touchedPath(words, scope, depth) ?? touchedEndpoint(words, scope) ?? touchedProcess(argv, scope);
 }
 
-/** A call of our own client to one of our own ports; its endpoint comes from the inventory. */
+/** Checks whether an inventory endpoint that Medic's client would call is one of Medic's own ports. */
 export const isOwnEndpoint = (endpoint: string, { endpoints }: SelfScope): boolean =>
   endpoints.some((own) => sameEndpoint(own, endpoint));
 
@@ -49,13 +52,13 @@ function mentions(given: Word, path: string, depth: Depth): boolean {
   return isRelative(text) && endsLike(path, normalise(text));
 }
 
-/** An expansion may name whatever lies in its folder. */
+/** Checks whether a word could refer to `path`. An expansion may name anything in its folder. */
 function overlaps(word: Word, path: string, depth: Depth): boolean {
   const fixed = fixedPart(word);
   return isWithin(fixed, path) || ((depth === 'below' || !isLiteral(word)) && isWithin(path, fixed));
 }
 
-/** `--file=/home//m/./.medic` holds a path as well. */
+/** Normalizes paths embedded in an argument, such as `--file=/home//m/./.medic`. */
 const normaliseWithin = (text: string): string => text.replace(/\/(\.?\/)+/g, '/');
 
 function contains(text: string, path: string): boolean {
@@ -66,7 +69,10 @@ function contains(text: string, path: string): boolean {
 
 const isRelative = (text: string): boolean => !text.startsWith('/') && (text.startsWith('.') || text.includes('/'));
 
-/** `.medic/journal` may be `/home/m/.medic/journal`: the folder it is read from is not part of the command. */
+/**
+ * Checks whether a relative path could lead into `path`. `.medic/journal` may be `/home/m/.medic/journal`, because the
+ * working directory is not part of the command.
+ */
 function endsLike(path: string, relative: string): boolean {
   let beginning = '';
   for (const segment of relative.split('/')) {
@@ -86,13 +92,16 @@ function touchedEndpoint(words: readonly Word[], scope: SelfScope): string | nul
   return touched ? `it talks to ${touched}, which belongs to Medic` : null;
 }
 
-/** `http://localhost:7233/x`, `--address=127.0.0.1:7233`, `/dev/tcp/127.0.0.1/7233` */
+/**
+ * Finds an endpoint inside one word, such as `http://localhost:7233/x`, `--address=127.0.0.1:7233` or
+ * `/dev/tcp/127.0.0.1/7233`.
+ */
 function reaches(word: string, own: string): boolean {
   const found = word.matchAll(/(?<![A-Za-z0-9_.-])([A-Za-z0-9_.-]+|\[[0-9a-fA-F:.]+\])[:/](\d{2,5})(?![\w.])/g);
   return [...found].some(([, host, port]) => sameEndpoint(own, `${host}:${port}`));
 }
 
-/** `nc 127.0.0.1 7233` */
+/** Finds an endpoint that is split over two words, as in `nc 127.0.0.1 7233`. */
 const reachesInTwo = (words: readonly string[], own: string): boolean =>
   words.some((word, at) => /^\d{2,5}$/.test(words[at + 1] ?? '') && sameEndpoint(own, `${word}:${words[at + 1]}`));
 
@@ -107,7 +116,9 @@ function splitEndpoint(endpoint: string): [string, string] {
   return [endpoint.slice(0, colon).toLowerCase(), endpoint.slice(colon + 1)];
 }
 
-/** `kill`'s own pids, groups as `-PID`, and everything as `-1`. */
+/**
+ * Checks whether `kill` targets one of Medic's processes by PID, by group (`-PID`) or by signalling everything (`-1`).
+ */
 function touchedProcess({ words }: Argv, { pids }: SelfScope): string | null {
   if (programOf(words) !== 'kill') return null;
   const targets = words.slice(1).filter((word, at) => at > 0 || !/^-/.test(word.text));

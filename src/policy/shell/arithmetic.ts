@@ -2,8 +2,8 @@ import type * as bash from 'unbash';
 import type { Refusal } from './text.js';
 
 /**
- * Bash evaluates variables in arithmetic as expressions again, and runs a substitution in their subscripts:
- * `x='a[$(reboot)]'; echo $((x))` reboots. So arithmetic may hold plain numbers only, wherever it is evaluated.
+ * Allows only plain numbers wherever bash evaluates arithmetic. Bash re-evaluates variables as expressions and runs
+ * substitutions in their subscripts, so `x='a[$(reboot)]'; echo $((x))` reboots.
  */
 export function checkArithmetic(node: bash.SyntaxNode): Refusal | null {
   switch (node.type) {
@@ -34,7 +34,7 @@ function checkSlice(operation: bash.ParameterOperation | undefined): Refusal | n
 
 const checkIndex = (index: bash.Word): Refusal | null => (/^[@*]$/.test(index.text) ? null : checkWord(index));
 
-/** Quotes do not help here, so the text as written counts, not the unquoted value. */
+/** Checks the raw text rather than the unquoted value, because quoting gives no protection here. */
 const checkWord = (word: bash.Word): Refusal | null => (isNumber(word.text) ? null : refuse(word.text));
 
 const isNumber = (text: string): boolean => /^\s*-?\d+\s*$/.test(text);

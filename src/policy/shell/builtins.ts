@@ -4,8 +4,8 @@ import { checkName } from './variables.js';
 import { isLiteral } from './words.js';
 
 /**
- * Builtins that change what later words mean, read code from elsewhere, or evaluate text as code: bash runs
- * `$(reboot)` hidden in a subscript (`unset 'a[$(reboot)]'`), so quoting does not make their arguments harmless.
+ * Builtins that change the meaning of later words, load code from elsewhere, or evaluate text as code. Quoting does not
+ * make their arguments safe, because bash runs a `$(reboot)` hidden in a subscript (`unset 'a[$(reboot)]'`).
  */
 const FORBIDDEN: Readonly<Record<string, string>> = {
   alias: 'it gives names another meaning',
@@ -60,7 +60,9 @@ function checkNames(words: readonly Word[], { flags }: { flags: RegExp }): Refus
   return null;
 }
 
-/** `read -t`, `-n`, `-N`, `-d`, `-u` take a value; `-a` a name. */
+/**
+ * Checks the variables that `read` sets. `-t`, `-n`, `-N`, `-d` and `-u` take a value, and `-a` takes a variable name.
+ */
 function checkRead(words: readonly Word[]): Refusal | null {
   const names: Word[] = [];
   for (let at = 0; at < words.length; at += 1) {
@@ -80,7 +82,10 @@ function checkPrintf([first]: readonly Word[]): Refusal | null {
 
 const BINARY = /^(=|==|!=|<|>|-eq|-ne|-lt|-le|-gt|-ge|-nt|-ot|-ef)$/;
 
-/** `test -v 'a[$(reboot)]'` runs `reboot`: the operator must be literal, and neither `-v` nor `-R`. */
+/**
+ * Requires the operator of `test` to be literal, and neither `-v` nor `-R`, because `test -v 'a[$(reboot)]'` runs
+ * `reboot`.
+ */
 function checkTest(words: readonly Word[]): Refusal | null {
   const rest = words[0]?.text === '!' && isLiteral(words[0]) && words.length > 1 ? words.slice(1) : words;
   if (rest.some((word) => word.multi)) return refuse('`test` with an unquoted expansion; quote it, or use [[ ]]');

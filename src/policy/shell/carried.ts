@@ -1,21 +1,21 @@
 import type { Word } from '../row.js';
 import type { Shell } from './dialect.js';
 
-/** What a program that starts other programs would start. */
+/** Describes what a wrapper program would start. */
 export type Carried =
-  /** It starts nothing with these arguments. */
+  /** The wrapper starts nothing with these arguments. */
   | { readonly kind: 'nothing' }
-  /** `transparent`: it does nothing of its own, so its class is that of what it runs. */
+  /** The wrapper starts `runs`. If `transparent`, it does nothing else, so it takes the class of what it runs. */
   | {
       readonly kind: 'runs';
       readonly runs: readonly Run[];
       readonly transparent: boolean;
-      /** Where it connects to for that. */
+      /** The host that the wrapper connects to. */
       readonly host?: string;
-      /** It starts it as often as there is something in what it reads. */
+      /** The wrapper runs the command once for each input item. */
       readonly often?: true;
     }
-  /** What it would start cannot be told. */
+  /** The command that would be started cannot be determined. */
   | { readonly kind: 'unclear'; readonly reason: string };
 
 export type Run =

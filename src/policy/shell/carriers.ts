@@ -6,7 +6,7 @@ import { type OptionSpec, readOptions } from './options.js';
 import { runShell } from './shells.js';
 import { ANYTHING, isLiteral, literal } from './words.js';
 
-/** What `words` would start; `shell` is the language that `eval` and `trap` speak. */
+/** Determines what `words` would start. `shell` is the dialect in which `eval` and `trap` scripts are parsed. */
 export function carriedBy(words: readonly Word[], shell: Shell): Carried {
   const program = programOf(words);
   const carrier = Object.hasOwn(CARRIERS, program) ? CARRIERS[program] : undefined;
@@ -64,7 +64,7 @@ function unread(shells: readonly string[]): Record<string, Carrier> {
   return Object.fromEntries(shells.map((name) => [name, () => unclear(`Medic does not read the language of ${name}`)]));
 }
 
-/** A carrier that takes options, `skip` operands of its own, and then an argv. */
+/** Builds the parser for a wrapper that takes options, then `skip` operands of its own, then an argv. */
 function prefix(
   spec: OptionSpec,
   { skip = 0, transparent = true }: { skip?: number; transparent?: boolean } = {},
@@ -97,7 +97,7 @@ function runEnv(args: readonly Word[]): Carried {
   return { kind: 'runs', transparent: true, runs: [{ kind: 'argv', words: options.operands.slice(start), env }] };
 }
 
-/** Options of `xargs`. With `-a` it opens a file by itself. */
+/** Options of `xargs`. With `-a`, it opens a file itself. */
 export const XARGS: OptionSpec = {
   flags: '0rtx',
   valued: 'nLPsdaIE',
@@ -105,7 +105,7 @@ export const XARGS: OptionSpec = {
   longValued: ['max-args', 'max-lines', 'max-procs', 'max-chars', 'delimiter', 'arg-file'],
 };
 
-/** `xargs` adds words of its standard input: behind the others, or with `-I R` wherever R stands. */
+/** Handles `xargs`, which appends words from standard input or, with `-I R`, substitutes them for R. */
 function runXargs(args: readonly Word[]): Carried {
   const options = readOptions(args, XARGS);
   if (!options) return unclear('its options cannot be read');
@@ -142,13 +142,13 @@ function runFind(args: readonly Word[]): Carried {
 
 const isTestOrPath = (word: Word): boolean => isLiteral(word) || (!word.dynamic && word.text.startsWith('/'));
 
-/** Paths, or with `-execdir` names that may be anything. */
+/** Returns the paths that `{}` can expand to. With `-execdir`, it could be any name. */
 function filesFor(args: readonly Word[], exec: string): readonly Word[] {
   const found = /dir$/.test(exec) ? [] : foundBy(args);
   return found.length > 0 ? found : [ANYTHING];
 }
 
-/** `docker exec`; its other verbs are left to their rows. */
+/** Handles `docker exec`. Other subcommands are left to their classifiers. */
 function runContainer(args: readonly Word[]): Carried {
   const [verb, ...rest] = args;
   if (!verb || !isLiteral(verb) || /^-/.test(verb.text)) return unclear('its verb must come first, in plain text');
@@ -167,7 +167,7 @@ function runContainer(args: readonly Word[]): Carried {
   return { kind: 'runs', transparent: true, runs: [{ kind: 'argv', words, env: [], where: container.text }] };
 }
 
-/** `kubectl exec POD -- COMMAND` */
+/** Handles `kubectl exec POD -- COMMAND`. */
 function runPod(args: readonly Word[]): Carried {
   if (!args.some(({ text }) => text === 'exec')) return { kind: 'nothing' };
   const end = args.findIndex((word) => word.text === '--' && isLiteral(word));
@@ -185,7 +185,7 @@ function runPod(args: readonly Word[]): Carried {
   return { kind: 'runs', transparent: true, runs: [{ kind: 'argv', words, env: [], where: pod.text }] };
 }
 
-/** Options of ssh that run nothing and read no other configuration. */
+/** SSH options that run no command and load no other configuration. */
 const SSH_SETTING = /^(BatchMode|ConnectTimeout|ConnectionAttempts|StrictHostKeyChecking|LogLevel|ServerAlive\w+)=\w+$/;
 
 function runRemote(args: readonly Word[]): Carried {
@@ -200,7 +200,10 @@ function runRemote(args: readonly Word[]): Carried {
   return carried.kind === 'runs' ? { ...carried, host: host.text.replace(/^.*@/, '') } : carried;
 }
 
-/** `eval` and the far side of ssh join their words and parse them once more; the shell there may be any. */
+/**
+ * Handles `eval` and remote `ssh` commands, which join their words and parse them again. The remote shell could be any
+ * shell.
+ */
 function runJoined(args: readonly Word[], { shell, where }: { shell: Shell; where?: string }): Carried {
   if (!args.every(isLiteral)) return unclear('the script is put together at run time');
   const text = args.map((word) => word.text).join(' ');

@@ -2,7 +2,7 @@ import type * as bash from 'unbash';
 import type { Refusal } from './text.js';
 import { checkName } from './variables.js';
 
-/** Refuses what redefines names, evaluates values as code, or could not be parsed for certain. */
+/** Refuses constructs that redefine names, evaluate values as code, or cannot be parsed reliably. */
 export function checkConstruct(node: bash.SyntaxNode): Refusal | null {
   switch (node.type) {
     case 'Script':

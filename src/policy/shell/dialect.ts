@@ -1,10 +1,16 @@
 import type * as bash from 'unbash';
 import type { Refusal } from './text.js';
 
-/** Whose language a script is in. `sh` is dash or busybox in most images, and parses these differently or not at all. */
+/**
+ * The shell dialect of a script. In most images `sh` is dash or BusyBox, which parse bash extensions differently or not
+ * at all.
+ */
 export type Shell = 'bash' | 'sh';
 
-/** Refuses in an `sh` script what only bash reads as the parser does (`a &> f` is `a & > f` in dash). */
+/**
+ * Refuses bash-only syntax in an `sh` script, because `sh` would not read it as the parser does. For example, dash
+ * reads `a &> f` as `a & > f`.
+ */
 export function checkDialect(node: bash.SyntaxNode, shell: Shell): Refusal | null {
   const construct = shell === 'sh' ? onlyInBash(node) : null;
   return construct

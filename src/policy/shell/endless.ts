@@ -1,9 +1,12 @@
 import type * as bash from 'unbash';
 
-/** More words than a shell should be asked to make. */
+/** Maximum number of words that a brace expansion may produce. */
 const MOST_WORDS = 1_000;
 
-/** Why a loop or a list of braces may not end, or take all memory; `null`: nothing says so. */
+/**
+ * Returns the reason that a loop or brace expansion may not terminate or may exhaust memory, or `null` if there is
+ * none.
+ */
 export function mayNotEnd(node: bash.SyntaxNode): string | null {
   switch (node.type) {
     case 'ArithmeticFor':
@@ -17,7 +20,10 @@ export function mayNotEnd(node: bash.SyntaxNode): string | null {
   }
 }
 
-/** `while read -r line`: it ends with its input, unless it opens that anew each time, or only asks whether there is some. */
+/**
+ * Recognizes `while read -r line`, which ends with its input. Excludes loops that reopen the input on each iteration or
+ * only poll for it.
+ */
 function readsEachLine({ kind, clause }: bash.While): boolean {
   const [only, more] = clause.commands;
   if (kind !== 'while' || more || only?.command.type !== 'Command') return false;
@@ -26,7 +32,7 @@ function readsEachLine({ kind, clause }: bash.While): boolean {
   return args.every((argument) => !/^-[a-zA-Z]*[tnNu]/.test(argument.text));
 }
 
-/** How many words braces become: `{1..5}{a,b}` ten. */
+/** Counts the words that brace expansion produces. For example, `{1..5}{a,b}` produces ten. */
 function wordsOf(text: string): number {
   let words = 1;
   for (const [group] of text.matchAll(/\{[^{}]*(,|\.\.)[^{}]*\}/g)) {
@@ -36,7 +42,7 @@ function wordsOf(text: string): number {
   return words;
 }
 
-/** How often a loop goes round that counts: `for i in $(seq 5)`; `Infinity`: only the run decides that. */
+/** Returns the iteration count of a loop such as `for i in $(seq 5)`, or `Infinity` if it is decided at run time. */
 export function timesOf({ wordlist }: bash.For): number {
   const [only, more] = wordlist ?? [];
   const [, first = '1', last] = /^(?:\$\(|`)\s*seq\s+(?:(\d{1,6})\s+)?(\d{1,6})\s*[)`]$/.exec(only?.text ?? '') ?? [];

@@ -2,7 +2,7 @@ import type * as bash from 'unbash';
 import { forEachChild } from 'unbash';
 import { isPublic } from './variables.js';
 
-/** Variables that a script sets itself. */
+/** Returns the variables that a script sets itself. */
 export function ownVariables(script: bash.SyntaxNode): ReadonlySet<string> {
   const names = new Set<string>();
   const collect = (node: bash.SyntaxNode): void => {
@@ -20,7 +20,7 @@ function setBy(node: bash.SyntaxNode): readonly string[] {
   return node.args.map(({ text }) => text);
 }
 
-/** The variable of the environment that an expansion tells, where a secret may stand; `null`: none. */
+/** Returns the environment variable that an expansion reveals if it may contain a secret, and otherwise `null`. */
 export function toldBy(node: bash.SyntaxNode, own: ReadonlySet<string>): string | null {
   const name =
     node.type === 'SimpleExpansion' ? node.text.slice(1) : node.type === 'ParameterExpansion' ? node.parameter : null;

@@ -1,15 +1,15 @@
 import type * as bash from 'unbash';
 
-/** What variables hold for certain, by name. */
+/** Variable values that are known for certain, by name. */
 export type Known = ReadonlyMap<string, string>;
 
-/** Text that neither splits into words nor matches files. */
+/** Matches text that is not subject to word splitting or globbing. */
 const PLAIN = /^[\w@%+=:,./-]+$/;
 
-/** More than a person would read one by one. */
+/** Maximum number of expansions to list. A person would not review more than this individually. */
 export const MOST_EXPANSIONS = 64;
 
-/** The words that bash makes of a word with braces and known variables; `null` where only the run decides that. */
+/** Expands braces and known variables in a word as bash would. Returns `null` if the result is decided at run time. */
 export function expand(word: bash.Word, known: Known): readonly string[] | null {
   if (/(^|[=:])~/.test(word.text)) return null;
   let made: readonly string[] = [''];
@@ -27,7 +27,7 @@ function textsOf(part: bash.WordPart, known: Known): readonly string[] | null {
     case 'AnsiCQuoted':
       return [part.value];
     case 'Literal':
-      // What stands around an expansion could make a glob with it.
+      // Text around an expansion could combine with it to form a glob.
       return /[*?[\]]/.test(part.text) ? null : [part.value];
     case 'DoubleQuoted': {
       const texts = part.parts.map((inner) => (inner.type === 'Literal' ? [inner.value] : textsOf(inner, known)));
@@ -49,7 +49,7 @@ function heldBy(name: string, known: Known): readonly string[] | null {
   return value !== undefined && PLAIN.test(value) ? [value] : null;
 }
 
-/** `a,b` and `0..3`; what nests, pads or counts in steps is left to bash. */
+/** Expands `a,b` and `0..3`. Nested, zero-padded and stepped forms are left to bash. */
 function itemsOf(inner: string): readonly string[] | null {
   const [, from, to] = /^(0|[1-9]\d{0,5})\.\.(0|[1-9]\d{0,5})$/.exec(inner) ?? [];
   if (from !== undefined && to !== undefined) return numbersBetween(Number(from), Number(to));

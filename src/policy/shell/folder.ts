@@ -1,7 +1,10 @@
 import type * as bash from 'unbash';
 import { forEachChild } from 'unbash';
 
-/** Behind `cd /var/log &&` everything runs there, unless the script changes its folder once more. */
+/**
+ * Determines the working directory of the commands after a prefix such as `cd /var/log &&`. It is unknown if the script
+ * changes directory anywhere else.
+ */
 export function folderBehind(
   { commands, operators }: bash.AndOr,
   script: bash.SyntaxNode,

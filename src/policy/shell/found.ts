@@ -2,8 +2,8 @@ import type { Word } from '../row.js';
 import { EVERYTHING_BELOW } from '../rows/paths.js';
 
 /**
- * What `{}` of a `find` stands for: everything below the folders where it begins, of the name that it looks for. Empty: that is not
- * certain.
+ * Returns patterns for what `{}` in a `find` can expand to: everything under the starting folders that matches the
+ * searched name. Returns an empty list if this is uncertain.
  */
 export function foundBy(args: readonly Word[]): readonly Word[] {
   const end = args.findIndex(({ text }) => /^[-(!]/.test(text));

@@ -1,29 +1,29 @@
 import type { Word } from '../row.js';
 import { isLiteral } from './words.js';
 
-/** Options of one program that may appear. Everything that is not listed is unknown, so nothing slips through. */
+/** The allowed options of one program. Any unlisted option is treated as unknown, so the check fails closed. */
 export interface OptionSpec {
-  /** Letters without a value, clustered as in `-abc`. */
+  /** Short options without a value, which may be combined as in `-abc`. */
   readonly flags?: string;
-  /** Letters with a value, as in `-n5` or `-n 5`. */
+  /** Short options with a value, as in `-n5` or `-n 5`. */
   readonly valued?: string;
-  /** Long options without a value, without their dashes. */
+  /** Long options without a value, listed without their dashes. */
   readonly longs?: readonly string[];
   /** Long options with a value, as in `--lines=5` or `--lines 5`. */
   readonly longValued?: readonly string[];
-  /** Letters whose value, if there is one, stands in the same word: `-i`, `-i:20160`. */
+  /** Short options whose optional value is in the same word, as in `-i` or `-i:20160`. */
   readonly attached?: string;
-  /** Long options with a name and a value behind them: `--arg host kv-1`. */
+  /** Long options followed by a name and a value, as in `--arg host kv-1`. */
   readonly pairs?: readonly string[];
-  /** Long options begin with one dash, and letters cannot be clustered: `-noout`. */
+  /** Long options start with a single dash, as in `-noout`, and short options cannot be combined. */
   readonly dashes?: 'one';
-  /** `-20` is an option too; it comes under the name `#`. */
+  /** Accepts numeric options such as `-20`, which are reported under the name `#`. */
   readonly digits?: true;
-  /** `mixed`: options may also stand behind operands, as GNU programs allow. Default `first`: POSIX order. */
+  /** `mixed` also accepts options after operands, as GNU programs do. Defaults to `first`, the POSIX order. */
   readonly order?: 'first' | 'mixed';
 }
 
-/** One option as given; `value` is `null` for options without one. */
+/** One parsed option. `value` is `null` if the option takes none. */
 export interface Given {
   readonly name: string;
   readonly value: string | null;
@@ -35,9 +35,9 @@ export interface Options {
 }
 
 /**
- * Splits an argv (without its program) into options and operands.
+ * Splits an argv, without its program, into options and operands.
  *
- * @returns `null` when an option is unknown, or when only the run decides whether a word is an option
+ * @returns `null` if an option is unknown, or if a word could turn into an option at run time.
  */
 export function readOptions(words: readonly Word[], spec: OptionSpec): Options | null {
   const given: Given[] = [];
@@ -59,7 +59,10 @@ export function readOptions(words: readonly Word[], spec: OptionSpec): Options |
   return { given, operands };
 }
 
-/** A glob that begins with a slash expands to paths, never to an option; `-` alone is standard input. */
+/**
+ * Checks whether a word is certainly an operand. A glob that starts with a slash expands to paths, never to an option.
+ * A lone `-` means standard input.
+ */
 function isOperand(word: Word): boolean {
   if (isLiteral(word)) return word.text === '-' || !word.text.startsWith('-');
   return (
@@ -67,7 +70,10 @@ function isOperand(word: Word): boolean {
   );
 }
 
-/** `[t]ikv`, with which a search does not find itself: it stays as it is, or becomes the one name that it matches. */
+/**
+ * Checks whether a word always remains one word. This includes the `[t]ikv` idiom that keeps grep from matching itself,
+ * which stays unchanged or expands to its only match.
+ */
 export const isOneWord = (word: Word): boolean =>
   isLiteral(word) || (!word.dynamic && /^\[\w\][\w.-]*$/.test(word.text));
 

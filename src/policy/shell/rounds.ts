@@ -4,14 +4,14 @@ import { expand, type Known, MOST_EXPANSIONS } from './expand.js';
 import { isProcesses, readWord } from './words.js';
 
 /**
- * What is known in each round of a loop over words that stand there: `for i in 0 1 2`. `null`: the words, or what becomes of the
- * variable, are only known at run time.
+ * Returns the known variables for each iteration of a loop over literal words, such as `for i in 0 1 2`. Returns `null`
+ * if the words or the variable's value are known only at run time.
  *
- * @param script - all of it, as what changes variables may stand anywhere (`trap 'i=3' DEBUG`)
+ * @param script - The whole script, because a variable can be changed from anywhere (`trap 'i=3' DEBUG`).
  */
 export function roundsOf(loop: bash.For, script: bash.SyntaxNode, known: Known): readonly Known[] | null {
   const name = loop.name.value;
-  // Names in upper case may be the shell's own, like RANDOM.
+  // Upper-case names may be special shell variables, such as RANDOM.
   if (!loop.wordlist?.length || !/^[a-z][a-z0-9_]*$/.test(name)) return null;
   const values = loop.wordlist.map((word) => expand(word, known));
   if (!values.every((texts) => texts !== null) || values.flat().length > MOST_EXPANSIONS) return null;
@@ -20,8 +20,8 @@ export function roundsOf(loop: bash.For, script: bash.SyntaxNode, known: Known):
 }
 
 /**
- * The pattern whose files a loop goes over (`for f in /var/log/*.log`: each of them is one word where the variable stands in quotes), or the
- * search whose processes: `for p in $(pgrep tikv-server)`. `null`: it is no such loop.
+ * Returns the glob or process search that a loop iterates over, as in `for f in /var/log/*.log` or `for p in $(pgrep
+ * tikv-server)`. Each file is a single word wherever the variable is quoted. Returns `null` for any other loop.
  */
 export function patternOf(loop: bash.For, script: bash.SyntaxNode): string | null {
   const [only, more] = loop.wordlist ?? [];
@@ -31,7 +31,7 @@ export function patternOf(loop: bash.For, script: bash.SyntaxNode): string | nul
   return !word.dynamic && word.multi && word.text.startsWith('/') ? word.text : null;
 }
 
-/** They set variables that are named in their arguments, or in a script of their own. */
+/** Builtins that set variables named in their arguments or in a script that they run. */
 const SETTERS = ['read', 'eval', 'trap', 'export', 'unset'];
 
 function changes(node: bash.SyntaxNode, name: string): boolean {

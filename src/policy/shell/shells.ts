@@ -8,8 +8,8 @@ const LETTERS = /^[-+][euxfnvc]*$/;
 const SET_NAMES = /^(pipefail|errexit|nounset|noglob|noexec|xtrace|verbose)$/;
 
 /**
- * `bash -c SCRIPT`, read as bash reads it: all options first, then the script. A shell that would read its script from
- * a file or from standard input is unclear.
+ * Parses `bash -c SCRIPT` as bash does: all options first, then the script. A shell that would read its script from a
+ * file or standard input is reported as unclear.
  */
 export function runShell(args: readonly Word[], shell: Shell): Carried {
   const options = readShellOptions(args);
@@ -17,7 +17,7 @@ export function runShell(args: readonly Word[], shell: Shell): Carried {
   if (!options.fromText) return unclear('it would run a script from a file or from standard input');
   const script = args[options.next];
   if (!script) return unclear('it has no script');
-  // Words behind the script are its `$0`, `$1`, ...: values, not code.
+  // Words after the script become its `$0`, `$1` and so on. They are values, not code.
   if (!args.slice(0, options.next + 1).every(isLiteral)) return unclear('its script is put together at run time');
   return { kind: 'runs', transparent: true, runs: [{ kind: 'script', text: script.text, shell }] };
 }

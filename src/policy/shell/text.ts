@@ -1,21 +1,21 @@
 import type { ErrorCode } from '../../domain/errors.js';
 
-/** Why something may not run: a code of the registry and the particular words. */
+/** The reason that a command may not run: a registered error code and a specific message. */
 export interface Refusal {
   readonly code: ErrorCode;
   readonly reason: string;
 }
 
-/** Longest command line or body that is read; no repair step needs more. */
+/** Maximum length of a command line or request body. No repair step needs more. */
 const MAX_CHARACTERS = 16_384;
 
 /**
- * Control, format and direction characters deceive whoever reads the command before approving it, and lone surrogates
- * and unassigned code points show as nothing; so do spaces other than U+0020. Newline and tab are plain text.
+ * Characters that can mislead an approver: control, format and bidirectional characters, invisible lone surrogates and
+ * unassigned code points, and spaces other than U+0020. Newline and tab are allowed.
  */
 const DECEPTIVE = /[^\P{C}\n\t]|[^\P{Z} ]/u;
 
-/** Refuses a text that cannot be shown to a person exactly as it would run; `null` when it can. */
+/** Refuses text that cannot be displayed exactly as it would run. Returns `null` if the text is acceptable. */
 export function checkText(text: string): Refusal | null {
   if (text.length > MAX_CHARACTERS) {
     return { code: 'MEDIC_POLICY_PARSE', reason: `it has ${text.length} characters, more than ${MAX_CHARACTERS}` };

@@ -1,8 +1,8 @@
 import type { Refusal } from './text.js';
 
 /**
- * Variables that decide what other commands run, load or talk to. Setting one makes every later word mean something
- * else, so a command that sets one is refused, whatever the value.
+ * Variables that control what other commands run, load or connect to. Setting one can change the meaning of every later
+ * word, so it is refused whatever the value.
  */
 const STEERING = [
   /^(PATH|HOME|SHELL|ENV|BASH_.*|BASHOPTS|SHELLOPTS|PS[0-4]|PROMPT_COMMAND|CDPATH|EXECIGNORE|FPATH|IGNOREEOF)$/,
@@ -12,26 +12,29 @@ const STEERING = [
   /^(MEDIC_.*|TEMPORAL_.*|ANTHROPIC_.*|.*_proxy|.*_PROXY)$/,
 ];
 
-/** Harmless in front of a command: they change how it prints, not what it does. */
+/** Variables that are safe to set for a command, because they change only its output format. */
 const PRINTING = /^(LANG|LANGUAGE|LC_[A-Z]+|TZ|COLUMNS|LINES|TERM|NO_COLOR|IFS|ETCDCTL_API)$/;
 
 const NAME = /^[A-Za-z_][A-Za-z0-9_]*$/;
 
-/** Refuses to set `name`; `null` when setting it changes nothing but the value of a later `$name`. */
+/**
+ * Checks an assignment to `name`. Returns `null` if it affects only the value of a later `$name`, and a refusal
+ * otherwise.
+ */
 export function checkName(name: string): Refusal | null {
   if (!NAME.test(name)) return refuse(`\`${name}\` is no plain variable name, and bash would evaluate it`);
   if (!STEERING.some((pattern) => pattern.test(name))) return null;
   return refuse(`it sets ${name}, which decides what other commands run or load`);
 }
 
-/** Whether a command keeps its class when this variable is set in its environment. */
+/** Checks whether a command keeps its class when this variable is set in its environment. */
 export const onlyPrints = (name: string): boolean => PRINTING.test(name);
 
-/** Variables of the shell itself, and those that say who and where: nobody keeps a secret there. */
+/** Variables that never contain secrets: the shell's own, and those that identify the user and host. */
 const PUBLIC =
   /^(HOME|USER|LOGNAME|HOSTNAME|HOSTTYPE|OSTYPE|MACHTYPE|PWD|OLDPWD|PATH|SHELL|SHLVL|LANG|LANGUAGE|LC_\w+|TZ|TERM|COLUMNS|LINES|RANDOM|SECONDS|EPOCH\w+|PPID|UID|EUID|GROUPS|BASHPID|BASH_VERSION|LINENO|IFS|REPLY|PIPESTATUS|OPTARG|OPTIND|TMPDIR|[\d?$!#@*_-]+)$/;
 
-/** Whether the value of a variable that the command did not set may be shown. */
+/** Checks whether the value of a variable that the command did not set may be shown. */
 export const isPublic = (name: string): boolean => PUBLIC.test(name);
 
 const refuse = (reason: string): Refusal => ({ code: 'MEDIC_POLICY_DYNAMIC_COMMAND', reason });

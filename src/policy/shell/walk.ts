@@ -16,21 +16,21 @@ import { checkText, type Refusal } from './text.js';
 import { checkName } from './variables.js';
 import { assignmentText, isLiteral, isProcesses, literal, readWord, sampleOf } from './words.js';
 
-/** An argv with what the flattening knows about it. */
+/** An argv with the context gathered during flattening. */
 export interface FlatArgv extends Argv {
-  /** Containers and hosts it runs in, the outermost first; empty = on the call's own host. */
+  /** Containers and hosts that it runs in, outermost first. Empty if it runs on the call's own host. */
   readonly where: readonly string[];
-  /** Names of variables set for it alone; without words, set for the shell. */
+  /** Names of variables set for this command only. If there are no words, they are set for the shell. */
   readonly env: readonly string[];
-  /** It only starts what follows, so its own class does not count. */
+  /** True if it only starts another command, so that its own class is ignored. */
   readonly transparent: boolean;
-  /** Where it connects to for that. */
+  /** The host that it connects to in order to start that command. */
   readonly host?: string;
-  /** How often it is started at most; `Infinity`: only the run decides that. */
+  /** Maximum number of times that it runs, or `Infinity` if that is decided at run time. */
   readonly times: number;
 }
 
-/** Why a part of a command line that may read is not known to end, or to keep secrets. */
+/** The reason that part of an otherwise read-only command line may not terminate or may reveal secrets. */
 export interface Doubt {
   readonly text: string;
   readonly why: string;
@@ -42,20 +42,20 @@ export interface Flattened {
   readonly doubts: Doubt[];
 }
 
-/** Notes a refusal once, however often its construct occurs. */
+/** Records a refusal once, however often its construct occurs. */
 function refuse(out: Flattened, refusal: Refusal | null): void {
   if (refusal && !out.refusals.some(({ reason }) => reason === refusal.reason)) out.refusals.push(refusal);
 }
 
-/** Scripts within scripts; a person reads no deeper either. */
+/** Maximum nesting depth of scripts. A person could not review deeper nesting either. */
 const MAX_DEPTH = 8;
 
-/** What a script is part of. */
+/** The context in which a script runs. */
 export interface ScriptPlace {
   readonly shell: Shell;
   readonly where: readonly string[];
   readonly depth: number;
-  /** It runs in the very shell that reads it (`eval`, `trap`), with its variables. */
+  /** True if the script runs in the calling shell and shares its variables (`eval`, `trap`). */
   readonly isShared: boolean;
   /** See `FlatArgv`. */
   readonly times: number;
@@ -63,19 +63,19 @@ export interface ScriptPlace {
 
 interface Place extends ScriptPlace {
   readonly within: 'script' | 'substitution';
-  /** All of it. */
+  /** The whole script. */
   readonly script: bash.SyntaxNode;
   readonly known: Known;
   readonly own: ReadonlySet<string>;
-  /** Variables that hold a file of a pattern. */
+  /** Loop variables that iterate over a glob or process search, with that pattern. */
   readonly patterns: Known;
-  /** The folder that relative paths begin in, if it is known. */
+  /** Working directory for relative paths, if known. */
   readonly folder?: string;
-  /** How often this part of the script stands in the list, as its loops are written out. */
+  /** Number of times that this part of the script appears in the list because its loops are unrolled. */
   readonly rounds: number;
 }
 
-/** Flattens a script and every script in it. Commands stand in the order of their text. */
+/** Flattens a script and all scripts nested in it. Commands are listed in source order. */
 export function flattenScript(text: string, place: ScriptPlace, out: Flattened): void {
   const refusal = place.depth > MAX_DEPTH ? tooDeep() : checkText(text);
   if (refusal) return refuse(out, refusal);
@@ -108,7 +108,7 @@ function walk(node: bash.SyntaxNode, place: Place, out: Flattened): void {
   for (const known of rounds) walk(node.body, { ...inner, known, rounds: place.rounds * rounds.length }, out);
 }
 
-/** What is known within a loop whose rounds are not, and behind `cd FOLDER &&`. */
+/** Updates the context inside a loop that cannot be unrolled, and after `cd FOLDER &&`. */
 function withinNode(node: bash.SyntaxNode, place: Place): Place {
   if (node.type === 'While' || node.type === 'ArithmeticFor') return { ...place, times: Number.POSITIVE_INFINITY };
   if (node.type === 'AndOr') return { ...place, ...folderBehind(node, place.script) };
@@ -130,7 +130,7 @@ function doubt(node: bash.SyntaxNode, { own, times }: Place, out: Flattened): vo
 const textOf = (node: bash.SyntaxNode): string =>
   'text' in node ? String(node.text) : node.type === 'While' ? node.kind : 'for';
 
-/** The rounds of a loop, if all is known of them and they are no more than a person would read. */
+/** Unrolls a loop if all its iterations are known and there are few enough for a person to review. */
 function writtenOut(loop: bash.For, { isShared, script, known, rounds: times }: Place): readonly Known[] | null {
   const rounds = isShared ? null : roundsOf(loop, script, known);
   return rounds && times * rounds.length <= MOST_EXPANSIONS ? rounds : null;
@@ -139,7 +139,10 @@ function writtenOut(loop: bash.For, { isShared, script, known, rounds: times }: 
 const isSubstitution = ({ type }: bash.SyntaxNode): boolean =>
   type === 'CommandExpansion' || type === 'ProcessSubstitution' || type === 'ArithmeticCommandExpansion';
 
-/** Bash 5.2 prints a substitution and parses it again, and behind a here-document it drops a `;`: `a; X=1 b` became `a X=1 b`. */
+/**
+ * Refuses a here-document inside a substitution. Bash 5.2 prints a substitution and parses it again, dropping a `;`
+ * after a here-document, so `a; X=1 b` becomes `a X=1 b`.
+ */
 function hereDocument(node: bash.SyntaxNode, { within }: Place): Refusal | null {
   if (node.type !== 'HereDoc' || within === 'script') return null;
   return { code: 'MEDIC_POLICY_PARSE', reason: 'a here-document within a substitution: bash may run something else' };
@@ -208,7 +211,7 @@ function readArgument(argument: bash.CommandArgument, { known, patterns }: Place
   return expand(argument, known)?.map(literal) ?? [word];
 }
 
-/** With the search in the place of a variable that holds a process it finds. */
+/** Replaces each variable that iterates over a process search with the search itself. */
 const withSearches = (text: string, patterns: Known): string =>
   text.replace(/\$(?:\{(\w+)\}|(\w+))/g, (whole, braced: string | undefined, bare: string) => {
     const search = patterns.get(braced ?? bare);
@@ -232,7 +235,7 @@ function readRedirections(redirections: readonly bash.Redirection[]): { reads: s
   return { reads, writes };
 }
 
-/** `2>&1`, `>&-`: no file. `>& name` is one. */
+/** Checks for a descriptor redirection such as `2>&1` or `>&-`, which names no file. `>& name` does name one. */
 const isDuplicate = ({ operator, target }: bash.Redirect): boolean =>
   (operator === '>&' || operator === '<&') && /^(\d+-?|-)$/.test(target?.text ?? '');
 

@@ -11,10 +11,13 @@ const DYNAMIC = new Set<bash.WordPart['type']>([
   'BraceExpansion',
 ]);
 
-/** A tilde at the beginning or after `=` and `:` is a home folder, known only at run time. */
+/**
+ * Matches a tilde at the start of a word or after `=` or `:`. It expands to a home directory that is known only at run
+ * time.
+ */
 const TILDE = /(^|[=:])~/;
 
-/** One word of the parser as policy sees it: unquoted, with what only the run decides marked. */
+/** Converts a parsed word into the policy's form: unquoted, with run-time expansions flagged. */
 export function readWord(word: bash.Word): Word {
   const parts = word.parts ?? [];
   const sample = sampleOf(word.text);
@@ -29,35 +32,41 @@ export function readWord(word: bash.Word): Word {
   };
 }
 
-/** Numbers of processes, found by a name that is none of Medic's. */
+/** Matches a PID lookup by name, unless the name is one of Medic's own processes. */
 const PIDS = /\$\((?:pidof|pgrep)((?: -[onxs]+| -d,?)*) (?!medic|temporal|labd|node)[a-z][\w-]{2,}\)/g;
 
-/** A date that begins with a number or a name: `date` also prints whatever else stands in its format. */
+/**
+ * Matches a `date` substitution whose output starts with a number or a name. The format is restricted because `date`
+ * also prints any literal text in it.
+ */
 const DATES =
   /\$\(date(?: -u)?(?: -d '[\w ]+')? (?:'\+%-?[YmdHMSFTbeBajy](?:%-?[YmdHMSFTbeBajy]|[-:._T/ ])*'|\+%-?[YmdHMSFTbeBajy](?:%-?[YmdHMSFTbeBajy]|[-:._T/])*)\)/g;
 
-/** Whether a loop over it goes over such processes. */
+/** Checks whether text consists only of PID lookups, so that a loop over it iterates over processes. */
 export const isProcesses = (text: string): boolean => text.replace(PIDS, '') === '' && text !== '';
 
-/** What a word is like whose only expansions are such numbers and dates; `undefined`: there are others. */
+/**
+ * Returns an example value for a word whose only expansions are PID lookups and dates. Returns `undefined` for any
+ * other word.
+ */
 export function sampleOf(text: string): string | undefined {
   const sample = text.replace(PIDS, '1').replace(DATES, '1');
   if (sample === text) return undefined;
-  // In quotes it stays one word, whatever it says.
+  // A quoted word remains one word, whatever it contains.
   const [, quoted] = /^"([\w./][\w ./:-]*)"$/.exec(sample) ?? [];
   return quoted ?? (/^[\w./][\w./-]*$/.test(sample) ? sample : undefined);
 }
 
-/** A word that is what it says. */
+/** Creates a literal word without expansions. */
 export const literal = (text: string): Word => ({ text, dynamic: false, multi: false });
 
-/** What a carrier adds at run time (`xargs`): any number of words. */
+/** Placeholder for any number of words that a wrapper such as `xargs` adds at run time. */
 export const ANYTHING: Word = { text: '…', dynamic: true, multi: true };
 
-/** Neither expansion nor glob: bash passes exactly this text. */
+/** Checks that a word has no expansion or glob, so that bash passes exactly this text. */
 export const isLiteral = (word: Word): boolean => !word.dynamic && !word.multi;
 
-/** The text of a redirection's target, or of a variable's new value, with its expansions unexpanded. */
+/** Formats an assignment as `name=value`, leaving its expansions unexpanded. */
 export function assignmentText(assignment: bash.Assignment): string {
   const value = assignment.value.type === 'Word' ? assignment.value.value : assignment.text;
   return `${assignment.name}=${value}`;

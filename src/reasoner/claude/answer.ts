@@ -3,32 +3,35 @@ import type { HypothesisUpdate } from '../../domain/diagnosis/hypothesis.js';
 import { MAX_CALLS_PER_LOOK, type NextStep } from '../../domain/diagnosis/next-step.js';
 import type { EvidenceRead, Toolbox } from './tools.js';
 
-/** What one answer of the model comes to. `updates` hold whatever else it asks for. */
+/** The interpretation of one model response. `updates` contains any hypothesis updates that came with it. */
 export type Reading =
   | { readonly kind: 'decided'; readonly step: NextStep; readonly updates: readonly HypothesisUpdate[] }
   | {
       readonly kind: 'reads';
       readonly reads: readonly { readonly toolUse: string; readonly read: EvidenceRead }[];
       readonly updates: readonly HypothesisUpdate[];
-      /** Results for the other tools of the same answer. */
+      /** Results for the other tool calls in the same response. */
       readonly results: readonly ContentBlockParam[];
     }
-  /** Only beliefs were updated: the step is still to come. */
+  /** The response only updated hypotheses and gave no next step yet. */
   | {
       readonly kind: 'undecided';
       readonly updates: readonly HypothesisUpdate[];
       readonly results: readonly ContentBlockParam[];
     }
-  /** It ended at the limit of one answer before the next step: what was whole is taken, the rest is still to come. */
+  /**
+   * The response hit the token limit before giving a next step. Complete updates are accepted, and the rest is
+   * requested again.
+   */
   | {
       readonly kind: 'cut';
       readonly updates: readonly HypothesisUpdate[];
       readonly results: readonly ContentBlockParam[];
     }
-  /** Nothing of it is taken. `words` tell a person, `results` tell the model. */
+  /** The whole response is rejected. `words` explains why to the user, and `results` explains it to the model. */
   | { readonly kind: 'invalid'; readonly words: string; readonly results: readonly ContentBlockParam[] };
 
-/** Reads one answer against the tools that were offered. */
+/** Parses one response and validates it against the offered tools. */
 export function readAnswer(message: Message, toolbox: Toolbox): Reading {
   const uses = message.content.filter((block) => block.type === 'tool_use');
   const isCut = message.stop_reason === 'max_tokens';
@@ -57,7 +60,7 @@ export function readAnswer(message: Message, toolbox: Toolbox): Reading {
   return { kind: 'undecided', updates, results: others };
 }
 
-/** Tools are often called side by side: looks that fit into one are one. */
+/** Merges several `look` steps into one if they fit, because models often call tools in parallel. */
 function asOneLook(steps: readonly NextStep[]): readonly NextStep[] {
   const looks = steps.filter((step) => step.kind === 'look');
   const calls = looks.flatMap((look) => look.calls);
@@ -67,7 +70,10 @@ function asOneLook(steps: readonly NextStep[]): readonly NextStep[] {
 
 type ToolUse = Extract<ContentBlock, { type: 'tool_use' }>;
 
-/** The last tool call may be half: it is asked for again, as is a step before it, which may depend on it. */
+/**
+ * Handles a truncated response. The last tool call may be incomplete, so it is requested again. So is any earlier step,
+ * which may depend on it.
+ */
 function cut({ usage }: Message, uses: readonly ToolUse[], toolbox: Toolbox): Reading {
   const words = `Your answer was cut at ${usage.output_tokens} tokens.`;
   if (uses.length === 0) {
@@ -85,13 +91,15 @@ function cut({ usage }: Message, uses: readonly ToolUse[], toolbox: Toolbox): Re
 }
 
 interface Faults {
-  /** Of single tool calls. */
+  /** Errors in individual tool calls. */
   readonly wrong: readonly { readonly id: string; readonly words: string }[];
-  /** Of the answer as a whole. */
+  /** An error in the response as a whole. */
   readonly also: string | null;
 }
 
-/** Every tool call has to be answered, so the good ones of a wrong answer are told that they were not taken. */
+/**
+ * Rejects a response. Every tool call needs a result, so the valid calls are told that they were not accepted either.
+ */
 function invalid(uses: readonly ToolUse[], { wrong, also }: Faults): Reading {
   const own = new Map(wrong.map((one) => [one.id, one.words]));
   const words = [...own.values(), ...(also ? [also] : [])].join('; ');

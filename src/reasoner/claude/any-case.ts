@@ -1,8 +1,8 @@
 import type * as z from 'zod';
 
 /**
- * Checks what a model gave. Strict tools may return a word of an enumeration in another letter case: it counts as the schema
- * spells it.
+ * Validates model input, ignoring the case of enum values. Strict tools may return an enum value in a different case,
+ * which is corrected to the schema's spelling.
  */
 export function parseInAnyCase(schema: z.ZodType, input: unknown): z.ZodSafeParseResult<unknown> {
   const result = schema.safeParse(input);
@@ -12,7 +12,7 @@ export function parseInAnyCase(schema: z.ZodType, input: unknown): z.ZodSafePars
   return found.length > 0 ? parseInAnyCase(schema, respelt) : result;
 }
 
-/** Whether one of the words that are due was meant; then it stands there now. */
+/** Replaces a value with the expected enum value if they differ only in case. Returns whether it did. */
 function respell(root: unknown, issue: z.core.$ZodIssue): boolean {
   const holder = issue.path.slice(0, -1).reduce((node, key) => (node as Fields)[key], root) as Fields;
   const key = issue.path.at(-1);

@@ -1,21 +1,24 @@
-/** What a model may name: everything it says is checked against this, and it is told all of it. */
+/**
+ * Everything that a model may refer to. The model is given the whole catalogue, and its responses are validated against
+ * it.
+ */
 export interface Catalogue {
-  /** The subject's closed list; `other` comes on top. */
+  /** The subject's fixed list of causes. `other` is always allowed in addition. */
   readonly causes: readonly { readonly class: string; readonly title: string }[];
-  /** Classes that must have been refuted before capacity is touched. */
+  /** Cause classes that must be refuted before capacity is changed. */
   readonly upstream: readonly string[];
   /** Actions within the agent's scope. */
   readonly actions: readonly {
     readonly name: string;
     readonly cures: readonly string[];
-    /** It adds, moves or restarts capacity. */
+    /** True if the action adds, moves or restarts capacity. */
     readonly capacity: boolean;
   }[];
-  /** Hosts and APIs by the names that calls use. */
+  /** Hosts and APIs, by the names used in calls. */
   readonly hosts: readonly string[];
   readonly apis: readonly string[];
-  /** Command lines that the agent is shown for looking. */
+  /** Example command lines that are shown to the agent for queries. */
   readonly programs: readonly string[];
-  /** What one has to know of this kind of system. */
+  /** Background knowledge about this type of system. */
   readonly context: string;
 }

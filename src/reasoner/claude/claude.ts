@@ -25,29 +25,34 @@ import {
 import { usageOf } from './usage.js';
 
 export interface ClaudeDeps extends RequestSettings {
-  /** Made with `maxRetries: 0` and the time-out of one call. */
+  /** Created with `maxRetries: 0` and the per-call timeout. */
   readonly client: Anthropic;
   readonly contextTokens: number;
   readonly callTimeoutMs: number;
   readonly stream: boolean;
   readonly prices: PriceTable;
-  /** Of today. */
+  /** The current prompt. */
   readonly prompt: Prompt;
-  /** `conversation`: one that began with another prompt keeps it. `today`: recorded turns are thought again with this one. */
+  /**
+   * With `conversation`, a conversation keeps the prompt that it started with. With `today`, recorded turns are rerun
+   * with the current prompt.
+   */
   readonly promptFrom: 'conversation' | 'today';
   readonly evidence: EvidenceStore;
   readonly reserve: BudgetPort['reserve'];
-  /** Never throws; see `createSettling`. */
+  /** Never throws. See `createSettling`. */
   readonly settle: (settlement: Settlement) => Promise<void>;
-  /** Masks secrets in what people and reports wrote into the digest; evidence is masked when it is taken. */
+  /**
+   * Masks secrets in text that people and reports added to the reasoner input. Evidence is masked when it is collected.
+   */
   readonly redact: (text: string) => string;
   readonly now: () => number;
 }
 
 /**
- * A model as reasoner. The conversation of a ticket grows by one exchange a turn and lives in the evidence store; each
- * request begins with the same prefix, so that most of it comes from the cache. What the model says is data: every
- * answer is checked with the schema of its tool, and nothing of it runs here.
+ * Creates a reasoner backed by a model. A ticket's conversation grows by one exchange per turn and is kept in the
+ * evidence store. Every request starts with the same prefix, so most of it is served from the prompt cache. Model
+ * output is treated as data: each response is validated against its tool's schema, and nothing in it is executed here.
  */
 export function createClaude(deps: ClaudeDeps): Reasoner {
   return { name: deps.model, reason: (digest, tools) => reason(deps, redacted(digest, deps.redact), tools) };
@@ -89,7 +94,7 @@ async function reason(deps: ClaudeDeps, digest: Digest, tools: ReasonerTools): P
   };
 }
 
-/** The conversation behind the prompt that it goes on with: behind another than its own it loses its thinking. */
+/** Selects the prompt with which to resume the transcript. Drops the thinking blocks if the prompt has changed. */
 async function resumed(
   { prompt: present, evidence, promptFrom }: ClaudeDeps,
   transcript: Transcript,
@@ -100,7 +105,7 @@ async function resumed(
   return { prompt, transcript: { ...transcript, turns: withoutThinking(transcript.turns) } };
 }
 
-/** Room within a turn for what the model reads: six readings of at most 8,000 characters. */
+/** Tokens reserved in each turn for reading evidence: six reads of up to 8,000 characters. */
 const READING_TOKENS = 16_000;
 
 interface Turn {
@@ -113,9 +118,9 @@ interface Turn {
 
 interface Ended {
   readonly decided: Decided;
-  /** Earlier turns as they were sent. */
+  /** The earlier turns, as they were sent. */
   readonly turns: readonly TranscriptTurn[];
-  /** They had to be sent without their thinking. */
+  /** True if the earlier turns had to be sent without their thinking blocks. */
   readonly isForgetful: boolean;
 }
 

@@ -5,36 +5,41 @@ import { DETAILS, type Detail, digestText } from './digest-text.js';
 import type { Transcript, TranscriptTurn } from './transcript.js';
 
 export interface Context {
-  /** The conversation so far as it is sent; turns that are left out have no messages. */
+  /** The conversation so far, as it will be sent. Dropped turns have no messages. */
   readonly turns: readonly TranscriptTurn[];
   /** The message that opens this turn. */
   readonly opening: MessageParam;
-  /** What was summarised, in words; `null`: nothing. */
+  /** Description of what was summarised, or `null` if nothing was. */
   readonly note: string | null;
 }
 
 export interface ContextBounds {
   readonly contextTokens: number;
-  /** Bytes of tools and system text, which come first in every request. */
+  /** Size of the tool definitions and system prompt, which start every request. */
   readonly prefixBytes: number;
-  /** Room for what the model reads and says within the turn. */
+  /** Tokens reserved for what the model reads and writes during the turn. */
   readonly reserveTokens: number;
 }
 
 /**
- * English and JSON come to three or four bytes a token. This is an estimate for the size of the context only; money is
- * reserved by a true upper bound.
+ * English and JSON average three to four bytes per token. This estimate is used only for context size. Budget
+ * reservations use a true upper bound.
  */
 const BYTES_PER_TOKEN = 3;
 
-/** Of the room, for the first message of a conversation that begins anew: the rest is for it to grow. */
+/**
+ * Share of the available context that the first message of a restarted conversation may use. The rest is left for later
+ * turns.
+ */
 const SHARE_OF_FIRST = 0.5;
 
 /**
- * The conversation so far and this turn's digest, within the limit. It only grows; once it is full it begins anew from
- * the digest, as recent turns could not keep their thinking behind a summary of the older ones. The digest in turn gives
- * up excerpts, then the uncited evidence; hypotheses are never dropped. Throws a final `ModelFailure` when not even the
- * barest telling fits.
+ * Fits the conversation and this turn's reasoner input into the context limit. The conversation is append-only. Once
+ * full, it restarts from the reasoner input, because recent turns could not keep their thinking blocks after a summary
+ * of older ones. If the input is still too large, excerpts are dropped first and then uncited evidence. Hypotheses are
+ * never dropped.
+ *
+ * Throws a final `ModelFailure` if even the shortest form does not fit.
  */
 export function contextOf(digest: Digest, transcript: Transcript, bounds: ContextBounds): Context {
   const room = (bounds.contextTokens - bounds.reserveTokens) * BYTES_PER_TOKEN - bounds.prefixBytes;

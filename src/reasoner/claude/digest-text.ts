@@ -7,21 +7,28 @@ import { callBytes, describeCall } from '../../domain/diagnosis/query.js';
 import { untrusted, untrustedLine } from './untrusted.js';
 
 /**
- * How much of the evidence is told. `excerpts`: one line for each, and what came since the last turn with its ends.
- * `lines`: no ends. `cited`: lines of what the board cites and of the newest answer to each call; the rest is counted.
+ * The level of detail for evidence.
+ *
+ * - `excerpts`: one line per item, plus the start and end of items that are new since the last turn.
+ * - `lines`: one line per item.
+ * - `cited`: lines only for items that a hypothesis cites and for the newest response to each call. The rest are
+ *   counted.
  */
 export type Detail = 'excerpts' | 'lines' | 'cited';
 
-/** From the fullest to the barest. Hypotheses are whole in each of them. */
+/** Detail levels, from most to least. All of them include the hypotheses in full. */
 export const DETAILS: readonly Detail[] = ['excerpts', 'lines', 'cited'];
 
 export interface Telling {
   readonly detail: Detail;
-  /** Evidence that the model has seen the excerpts of: its highest number. */
+  /** Highest evidence number whose excerpt the model has already seen. */
   readonly seenUpTo: number;
 }
 
-/** One turn's digest in words. Medic's own words stand plain; what machines said is quoted as untrusted. */
+/**
+ * Renders one turn's reasoner input as text. Medic's own text is plain, and output from other machines is marked as
+ * untrusted.
+ */
 export function digestText(digest: Digest, { detail, seenUpTo }: Telling): string {
   const { left } = digest;
   return [
@@ -106,7 +113,7 @@ function tellEvidence({ id, at, call, line, failure }: Evidence): string {
   return `${id} ${at.slice(11, 19)} ${asked} -> ${untrustedLine(failure ?? line)}`;
 }
 
-/** What is new, whole or in part. */
+/** Renders new evidence, in full or as excerpts. */
 function excerpts(evidence: readonly Evidence[]): string {
   const parts = evidence.filter(({ call, head }) => call !== null && head.trim() !== '').map(excerpt);
   return parts.length === 0 ? '' : ['NEW', ...parts].join('\n');
@@ -114,10 +121,11 @@ function excerpts(evidence: readonly Evidence[]): string {
 
 function excerpt({ id, head, tail, bytes }: Evidence): string {
   const shown = tail === '' ? head.trimEnd() : `${head.trimEnd()}\n[...]\n${tail.trimEnd()}`;
-  // Controls are shown as escapes, so a whole answer is never shorter than it was, but for its last line breaks.
+  // Control characters are escaped, so a complete response is never shorter than the original, apart from trailing
+  // newlines.
   const isWhole = tail === '' && Buffer.byteLength(head) >= bytes;
   return `${untrusted(shown, id)}${isWhole ? '' : `\n(in part; read_evidence has all ${bytes} bytes of ${id})`}`;
 }
 
-/** `e12` to 12. */
+/** Returns the number of an evidence ID, such as 12 for `e12`. */
 export const numberOf = ({ id }: Pick<Evidence, 'id'>): number => Number(id.slice(1));

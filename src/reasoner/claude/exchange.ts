@@ -8,31 +8,37 @@ import { readEvidence } from './read-evidence.js';
 import type { Toolbox } from './tools.js';
 import { NOTHING_SAID } from './transcript.js';
 
-/** Readings of evidence within one turn. */
+/** Maximum number of evidence reads per turn. */
 export const MAX_READS = 6;
-/** Answers that do not fit are sent back so often, with the validator's words; then a person is asked. */
+/**
+ * Maximum number of times that an invalid response is sent back with the validation error. After that, the ticket is
+ * escalated.
+ */
 export const MAX_RETURNS = 2;
-/** Answers that were cut at their limit are continued so often, each time with twice the room. */
+/** Maximum number of times that a truncated response is continued. The token limit doubles each time. */
 export const MAX_CUTS = 3;
 
 export interface Exchange {
   readonly opening: MessageParam;
   readonly toolbox: Toolbox;
   readonly body: ReasonerTools['body'];
-  /** Asks the model to go on after these messages of the turn; `room`: so many times the usual length of an answer. */
+  /** Requests the model's next response after this turn's messages. `room` multiplies the usual token limit. */
   readonly ask: (messages: readonly MessageParam[], room: number) => Promise<Message>;
 }
 
 export interface Decided {
   readonly step: NextStep;
   readonly updates: readonly HypothesisUpdate[];
-  /** All messages of the turn, the opening first. */
+  /** All messages of the turn, starting with the opening message. */
   readonly messages: readonly MessageParam[];
-  /** Tool calls of the last answer, to be answered by the next turn. */
+  /** IDs of the tool calls in the last response. The next turn must supply their results. */
   readonly open: readonly string[];
 }
 
-/** One turn with the model: it may read evidence and correct itself, within bounds, until it decides. */
+/**
+ * Runs one turn with the model. Within limits, it may read evidence and correct its responses until it decides on a
+ * step.
+ */
 export async function exchange({ opening, toolbox, body, ask }: Exchange): Promise<Decided> {
   const messages: MessageParam[] = [opening];
   const updates: HypothesisUpdate[] = [];
@@ -96,7 +102,10 @@ function givenUp(reading: Exclude<Reading, { kind: 'decided' | 'cut' }>): NextSt
   return { kind: 'escalate', why: `the model could not be understood ${MAX_RETURNS + 1} times; the last: ${words}` };
 }
 
-/** Sent back as it came, thinking included; the API takes no answer that is empty or ends in thinking. */
+/**
+ * Returns a response's content unchanged, including thinking, for sending back. Appends a placeholder if it is empty or
+ * ends in thinking, which the API rejects.
+ */
 function spoken({ content }: Message): ContentBlockParam[] {
   const last = content.at(-1)?.type;
   const isOpen = last === undefined || last === 'thinking' || last === 'redacted_thinking';

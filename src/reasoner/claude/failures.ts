@@ -2,18 +2,18 @@ import { APIConnectionError, APIConnectionTimeoutError, APIError, APIUserAbortEr
 import type { Settlement } from '../../domain/budget/reservation.js';
 import { ModelFailure, StaleThinking } from '../model-failure.js';
 
-/** What a failed call means for asking again, and for the money that was reserved for it. */
+/** The consequences of a failed call: whether to retry, and how to settle its budget reservation. */
 export interface CallFailure {
   readonly failure: ModelFailure;
   readonly owed: Exclude<Settlement['outcome'], { kind: 'used' }>;
 }
 
-/** The request itself is wrong or not allowed: it would be refused again. 402 is a bill that nobody paid. */
+/** Statuses for an invalid or unauthorized request, which a retry would not fix. 402 is a billing problem. */
 const FINAL = [400, 401, 402, 403, 404, 413, 422];
 
 /**
- * Reads an error of the SDK. A status other than 2xx is a refusal that costs nothing; a time-out, a cut answer or an
- * abort may have been paid for.
+ * Classifies an SDK error. A non-2xx status costs nothing. A timeout, an interrupted response or an abort may have been
+ * billed.
  */
 export function failureOf(error: unknown, model: string): CallFailure {
   if (error instanceof APIUserAbortError) return unsure('it was aborted', model);
@@ -34,7 +34,10 @@ function failureByStatus(error: APIError, status: number, words: string): ModelF
   return new ModelFailure('final', `${words}. ${ADVICE[status] ?? ''}`.trim());
 }
 
-/** What was sent before the thinking is no longer the same, or its signature cannot be read: told by the words alone. */
+/**
+ * Matches errors for thinking blocks whose preceding content changed or whose signature is invalid. Only the message
+ * text identifies them.
+ */
 const STALE = /bound to a different conversation|Invalid `signature`|blocks in the latest assistant message cannot be/;
 
 const ADVICE: Readonly<Record<number, string>> = {
@@ -45,7 +48,10 @@ const ADVICE: Readonly<Record<number, string>> = {
   413: 'Lower `contextTokens` in agents/models.yaml.',
 };
 
-/** Refused or unknown to the name service: the request never left. A connection that was cut may have carried it. */
+/**
+ * Errors, such as a refused connection or a DNS failure, that mean the request was never sent. A dropped connection may
+ * have delivered it.
+ */
 const NEVER_LEFT = ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'EHOSTUNREACH', 'ENETUNREACH'];
 
 function byConnection(error: APIConnectionError, model: string): CallFailure {
@@ -70,10 +76,10 @@ const unsure = (words: string, model: string): CallFailure => ({
 
 const requestOf = ({ requestID }: APIError): string => (requestID ? ` (request ${requestID})` : '');
 
-/** At most a minute: the ticket has other ways to go on. */
+/** Caps the retry delay at one minute, because the ticket has fallbacks. */
 const MAX_RETRY_AFTER_MS = 60_000;
 
-/** `retry-after-ms`, or `retry-after` in seconds or as a date. */
+/** Reads the retry delay from `retry-after-ms`, or from `retry-after` as seconds or a date. */
 function retryAfterMs({ headers }: APIError): number | undefined {
   const ms = Number(headers?.get('retry-after-ms') ?? Number.NaN);
   if (Number.isFinite(ms)) return bounded(ms);

@@ -1,26 +1,32 @@
-/** How much a model puts into an answer, its thinking included. */
+/** Effort levels, which control how much work a model puts into a response, including its thinking. */
 export const EFFORTS = ['low', 'medium', 'high', 'xhigh', 'max'] as const;
 export type Effort = (typeof EFFORTS)[number];
 
-/** What the Messages API takes in a request to a model; it refuses the rest with HTTP 400. */
+/** The request parameters that the Messages API accepts for a model. It rejects anything else with HTTP 400. */
 export interface Form {
-  /** `any` obliges the model to call a tool: one that thinks before it answers refuses that, or does not think then. */
+  /** `any` forces a tool call. A model that thinks before answering either rejects it or skips its thinking. */
   readonly toolChoice: 'any' | 'auto';
-  /** None: the model knows no such setting. */
+  /** Supported effort levels. Empty if the model has no such setting. */
   readonly efforts: readonly Effort[];
-  /** Most tokens of one answer, its thinking included. */
+  /** Maximum number of tokens in one response, including thinking. */
   readonly maxOutput: number;
 }
 
-/** Claude 5 and later. Sampling parameters, budgets of thinking and a last message of the assistant are sent to no model. */
+/**
+ * Request parameters for Claude 5 and later. Sampling parameters, thinking budgets and assistant prefill are never sent
+ * to any model.
+ */
 const THINKS: Form = { toolChoice: 'auto', efforts: EFFORTS, maxOutput: 128_000 };
 
-/** Models that are older, by a part of their name: clouds and gateways put theirs around it. */
+/** Older models, matched by part of their name because cloud providers and gateways add prefixes and suffixes. */
 const OLDER: readonly (readonly [name: RegExp, form: Form])[] = [
   [/(haiku|sonnet)-4-5/, { toolChoice: 'any', efforts: [], maxOutput: 64_000 }],
   [/(sonnet|opus)-4-6/, { toolChoice: 'any', efforts: ['low', 'medium', 'high', 'max'], maxOutput: 128_000 }],
   [/opus-4-[78]/, { toolChoice: 'any', efforts: EFFORTS, maxOutput: 128_000 }],
 ];
 
-/** The form of a request to the model. One that is not known is taken for a present one, whose form all others take, too. */
+/**
+ * Returns the request parameters for a model. An unknown model is treated as a current one, whose parameters all other
+ * models also accept.
+ */
 export const formOf = (model: string): Form => OLDER.find(([name]) => name.test(model))?.[1] ?? THINKS;

@@ -8,8 +8,9 @@ import type { PromptId } from './transcript.js';
 const Stored = z.object({ tools: z.array(z.unknown()), system: z.array(z.string()) });
 
 /**
- * The prompt for the next turn of a conversation: the one that it began with, so that its thinking stays good; `present`
- * when the tools have changed since, as an answer must fit what may be done today, or when the old one is lost.
+ * Returns the prompt for a conversation's next turn. This is normally the prompt that it started with, so that its
+ * thinking blocks stay valid. Returns `present` if the original is lost or the tools have changed, because responses
+ * must match what is currently allowed.
  */
 export async function promptOfConversation(
   kept: PromptId | null,

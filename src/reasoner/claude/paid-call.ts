@@ -12,34 +12,34 @@ import { microsOf, type PriceTable, priceAt, worstCaseMicros } from './prices.js
 export interface PaidCallDeps {
   readonly client: Anthropic;
   readonly reserve: BudgetPort['reserve'];
-  /** Never throws; see `createSettling`. */
+  /** Never throws. See `createSettling`. */
   readonly settle: (settlement: Settlement) => Promise<void>;
   readonly prices: PriceTable;
   readonly stream: boolean;
-  /** Of one call from its beginning to the last word of the answer. */
+  /** Timeout for one call, from its start to the end of the response. */
   readonly callTimeoutMs: number;
   readonly now: () => number;
 }
 
 export interface PaidCall {
   readonly request: MessageCreateParamsNonStreaming;
-  /** Who pays: everything of the reservation but the amount. */
+  /** Identifies the payer. These are the reservation's fields, except for the amount and the model. */
   readonly payer: Omit<Reservation, 'micros' | 'model'>;
   readonly promptSha: string;
   readonly signal: AbortSignal | undefined;
-  /** Gets the record of the call, also of one that failed. */
+  /** Receives the record of the call, even if it failed. */
   readonly remember: (call: ModelCall) => void;
 }
 
 const NO_TOKENS: TokenCounts = { input: 0, output: 0, cacheRead: 0, cacheWrite: 0 };
 
 /**
- * One call of the Messages API: reserved at its worst case before, settled with what it used after. Nothing is sent
- * without a reservation, and none is left open: a refused call gives its money back, one whose answer was lost counts
- * in full.
+ * Makes one Messages API call, reserving its worst-case cost beforehand and settling its actual cost afterwards.
+ * Nothing is sent without a reservation, and every reservation is settled. A rejected call releases its reservation. A
+ * call whose response was lost is charged in full.
  *
- * @throws BudgetRefusal when a ceiling forbids it
- * @throws ModelFailure when there is no usable answer
+ * @throws BudgetRefusal if a ceiling forbids the call.
+ * @throws ModelFailure if there is no usable response.
  */
 export async function paidCall(deps: PaidCallDeps, call: PaidCall): Promise<Message> {
   const { request, payer } = call;
@@ -50,7 +50,7 @@ export async function paidCall(deps: PaidCallDeps, call: PaidCall): Promise<Mess
   const micros = worstCaseMicros({ requestBytes, maxTokens: request.max_tokens }, price);
   const answer = await deps.reserve({ ...payer, model: request.model, micros }).catch(noAnswer);
   if (answer === null) {
-    // It may have been granted all the same; nothing was sent for it.
+    // The reservation may have been granted anyway. Release it, since nothing was sent.
     await deps.settle({ id: payer.id, outcome: { kind: 'released', why: 'the budget did not answer' } });
     throw new BudgetRefusal('nothing may be spent: the budget does not answer');
   }
@@ -83,13 +83,16 @@ export async function paidCall(deps: PaidCallDeps, call: PaidCall): Promise<Mess
   return message;
 }
 
-/** Without the budget nothing may be spent; what else is wrong (its file, say) is for a person. */
+/**
+ * Returns `null` if the budget is unreachable, in which case nothing may be spent. Other errors, such as an invalid
+ * budget file, are rethrown for an operator to fix.
+ */
 function noAnswer(error: unknown): null {
   if (error instanceof MedicError && error.code === 'MEDIC_BUDGET_UNREACHABLE') return null;
   throw error;
 }
 
-/** What a settled call counts as, in millionths of a dollar. */
+/** Returns the amount charged for a settled call, in millionths of a dollar. */
 function countsAs(outcome: Settlement['outcome'], reserved: number): number {
   switch (outcome.kind) {
     case 'used':
@@ -103,7 +106,10 @@ function countsAs(outcome: Settlement['outcome'], reserved: number): number {
 
 type MaybeNamed = Message & { readonly _request_id?: string | null };
 
-/** The client's own time-out ends with the first byte of an answer; this one bounds the whole of it. */
+/**
+ * Sends the request with a timeout on the whole response. The client's own timeout covers only the wait for the first
+ * byte.
+ */
 async function send(deps: PaidCallDeps, { request, signal }: PaidCall): Promise<MaybeNamed> {
   const late = AbortSignal.timeout(deps.callTimeoutMs);
   try {
@@ -113,7 +119,7 @@ async function send(deps: PaidCallDeps, { request, signal }: PaidCall): Promise<
   }
 }
 
-/** Retries are Temporal's: one authority (the client is made with `maxRetries: 0`). */
+/** Makes a single attempt. Only Temporal retries, so the client is created with `maxRetries: 0`. */
 async function answerOf(
   { client, stream }: PaidCallDeps,
   request: MessageCreateParamsNonStreaming,

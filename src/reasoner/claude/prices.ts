@@ -1,6 +1,6 @@
 import type { TokenCounts } from '../../domain/diagnosis/next-step.js';
 
-/** What a million tokens cost in US dollars. */
+/** Prices in US dollars per million tokens. */
 export interface Rates {
   readonly input: number;
   readonly output: number;
@@ -8,23 +8,29 @@ export interface Rates {
   readonly cacheRead: number;
 }
 
-/** Rates from a day (UTC, `2026-10-07`) on. */
+/** Rates that apply from a given UTC date, such as `2026-10-07`. */
 export interface Price extends Rates {
   readonly from: string;
-  /** Of a whole call whose input is over so many tokens, cached ones included; absent: the same. */
+  /**
+   * Rates for the whole call if its input, including cached tokens, exceeds `over` tokens. If omitted, the normal rates
+   * apply.
+   */
   readonly long?: (Rates & { readonly over: number }) | undefined;
 }
 
-/** Prices of each model, the oldest first. */
+/** Prices by model, oldest first. */
 export type PriceTable = Readonly<Record<string, readonly Price[]>>;
 
-/** The price that holds at a moment; `null` before the first day of the table and for a model that it does not know. */
+/** Returns the price in effect at a given time, or `null` for an unknown model or a time before its first price. */
 export function priceAt(table: PriceTable, model: string, atMs: number): Price | null {
   const day = new Date(atMs).toISOString().slice(0, 10);
   return table[model]?.findLast(({ from }) => from <= day) ?? null;
 }
 
-/** Millionths of a dollar, rounded up: dollars per million tokens are millionths of a dollar per token. */
+/**
+ * Returns the cost in millionths of a dollar, rounded up. Dollars per million tokens equal millionths of a dollar per
+ * token.
+ */
 export function microsOf({ input, output, cacheWrite, cacheRead }: TokenCounts, price: Price): number {
   const rates = ratesFor(input + cacheWrite + cacheRead, price);
   return upTo(
@@ -35,12 +41,12 @@ export function microsOf({ input, output, cacheWrite, cacheRead }: TokenCounts, 
 const ratesFor = (inputTokens: number, price: Price): Rates =>
   price.long && inputTokens > price.long.over ? price.long : price;
 
-/** Tokens that the API adds by itself for tools; a few hundred in its documentation. */
+/** Allowance for the tokens that the API adds for tool use. Its documentation gives a few hundred. */
 const OVERHEAD_TOKENS = 2_000;
 
 /**
- * The most that one call can cost: a token is at least one byte of the request, all of it is written to the cache (the
- * dearest way to read it), and the answer is as long as it may be.
+ * Returns an upper bound on a call's cost. It assumes one token per request byte, that all input is written to the
+ * cache (the most expensive input rate), and a response of maximum length.
  */
 export function worstCaseMicros(
   { requestBytes, maxTokens }: { readonly requestBytes: number; readonly maxTokens: number },
@@ -51,5 +57,5 @@ export function worstCaseMicros(
   return upTo(inputTokens * Math.max(rates.input, rates.cacheWrite) + maxTokens * rates.output);
 }
 
-/** Products of prices like 0.1 leave dust behind the point; a millionth of a millionth is no money. */
+/** Rounds up, ignoring floating-point error from prices such as 0.1. */
 const upTo = (micros: number): number => Math.ceil(micros - 1e-6);

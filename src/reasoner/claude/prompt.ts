@@ -4,26 +4,29 @@ import type { Agent } from '../../domain/agents/agent.js';
 import type { Catalogue } from './catalogue.js';
 import { createToolbox, type Toolbox } from './tools.js';
 
-/** A prompt that lives in a file of its own, with a version that rises with every change. */
+/** A prompt stored in its own file, with a version that increases with every change. */
 export interface PromptFile {
   readonly name: string;
   readonly version: number;
   readonly text: string;
 }
 
-/** The part of every request that stays the same from call to call, so that it is cached. */
+/** The request prefix that is identical in every call, so that it can be cached. */
 export interface Prompt {
   readonly toolbox: Toolbox;
   readonly tools: readonly Tool[];
   readonly system: readonly TextBlockParam[];
-  /** Canonical text of tools and system; its hash names the prompt in histories. */
+  /** Canonical text of the tools and system prompt. Its hash identifies the prompt in histories. */
   readonly text: string;
   readonly sha256: string;
-  /** `system@1 on-call-triage@2` */
+  /** Versions of the prompt's parts, such as `system@1 on-call-triage@2`. */
   readonly version: string;
 }
 
-/** Tools first, then the system text, the agent's runbook and the subject, from what changes least to what changes most. */
+/**
+ * Builds the prompt from its most stable to its least stable part: tools, system text, subject description and the
+ * agent's runbook.
+ */
 export function promptOf({
   system,
   agent,
@@ -46,7 +49,7 @@ export function promptOf({
   };
 }
 
-/** As the API takes it; all up to its end is cached. */
+/** Converts the system prompt to the API format, with a cache breakpoint at its end. */
 export const systemOf = (parts: readonly string[]): TextBlockParam[] =>
   parts.map((text, i) => ({
     type: 'text',
@@ -54,7 +57,7 @@ export const systemOf = (parts: readonly string[]): TextBlockParam[] =>
     ...(i === parts.length - 1 ? { cache_control: { type: 'ephemeral' } } : {}),
   }));
 
-/** Of those that policy knows as reading; a host may lack some. */
+/** A selection of the programs that the policy treats as read-only. A host may lack some of them. */
 const READERS = 'cat, head, tail, grep, cut, sort, wc, ls, stat, df, du, ps, free, uptime, ss, jq';
 
 function onHosts(programs: readonly string[]): string {

@@ -3,11 +3,14 @@ import type { ReasonerTools } from '../reasoner.js';
 import type { EvidenceRead } from './tools.js';
 import { untrusted } from './untrusted.js';
 
-/** Of one reading; a longer one is cut and says so. */
+/** Maximum length of one read. Longer output is truncated with a notice. */
 const MAX_READ_CHARS = 8_000;
 const MAX_LINE_CHARS = 1_000;
 
-/** The asked lines of one piece of evidence with their numbers, quoted as untrusted; in words why there are none. */
+/**
+ * Returns the requested lines of one evidence item, numbered and marked as untrusted. If there are none, it explains
+ * why.
+ */
 export async function readEvidence({ id, range, grep }: EvidenceRead, body: ReasonerTools['body']): Promise<string> {
   const text = await bodyOrWords(id, body);
   if (text.kind === 'words') return text.words;

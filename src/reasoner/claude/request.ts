@@ -8,20 +8,20 @@ import type { Prompt } from './prompt.js';
 
 export interface RequestSettings {
   readonly model: string;
-  /** Usual limit of one answer, its thinking included. */
+  /** Usual token limit for one response, including thinking. */
   readonly maxTokens: number;
-  /** `null`, and where the model lacks the level: its own default. */
+  /** The model's default is used if this is `null` or the model does not support the level. */
   readonly effort: Effort | null;
 }
 
 export interface Asked {
   readonly prompt: Pick<Prompt, 'tools' | 'system'>;
   readonly messages: readonly MessageParam[];
-  /** So many times the usual length of an answer. */
+  /** Multiplier for the usual token limit of a response. */
   readonly room: number;
 }
 
-/** A request in the form that the model takes. */
+/** Builds a request with the parameters that the model accepts. */
 export function requestOf(
   { model, maxTokens, effort }: RequestSettings,
   { prompt, messages, room }: Asked,
@@ -38,7 +38,10 @@ export function requestOf(
   };
 }
 
-/** Marks the end of the conversation so far: the next call, also that of the next turn, reads up to here from the cache. */
+/**
+ * Sets a cache breakpoint at the end of the conversation, so that the next call, even in the next turn, reads this
+ * prefix from the cache.
+ */
 function cachedUpToHere(messages: readonly MessageParam[]): MessageParam[] {
   return messages.map((message, index) => {
     if (index !== messages.length - 1 || typeof message.content === 'string') return message;

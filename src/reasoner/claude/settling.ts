@@ -1,11 +1,15 @@
 import type { BudgetPort, Settlement } from '../../domain/budget/reservation.js';
 
-/** So many lost settlements are kept; each one that is dropped counts at its worst case, which never breaks a ceiling. */
+/**
+ * Maximum number of failed settlements kept for retry. A dropped one is charged at its worst case, so no ceiling is
+ * exceeded.
+ */
 const MAX_LOST = 200;
 
 /**
- * Settles without ever failing the call that was paid for: its answer is worth more than its bill. A settlement that
- * the budget did not take is sent again with the next one; until then the ledger counts the reservation in full.
+ * Creates a settle function that never throws, because a paid response is worth more than exact accounting. A
+ * settlement that the budget did not accept is retried with the next one. Until then, the ledger counts the reservation
+ * in full.
  */
 export function createSettling(budget: BudgetPort): (settlement: Settlement) => Promise<void> {
   let lost: Settlement[] = [];

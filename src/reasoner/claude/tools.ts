@@ -11,25 +11,28 @@ import { SOURCE_HOST } from '../../policy/readers/git.js';
 import { parseInAnyCase } from './any-case.js';
 import type { Catalogue } from './catalogue.js';
 
-/** What one tool call of a model asks for, once it fits its schema. */
+/** The request in a model's tool call, after schema validation. */
 export type Asked =
   | { readonly kind: 'next'; readonly step: NextStep }
   | { readonly kind: 'update'; readonly updates: readonly HypothesisUpdate[] }
   | { readonly kind: 'read'; readonly read: EvidenceRead };
 
-/** `from` and `to` are lines, counted from 1, both included. */
+/** A request to read evidence. `from` and `to` are inclusive, 1-based line numbers. */
 export interface EvidenceRead {
   readonly id: EvidenceId;
   readonly range: { readonly from: number; readonly to: number } | null;
-  /** Only lines with this text, whatever the case of its letters. */
+  /** Selects only lines that contain this text, ignoring case. */
   readonly grep: string | null;
 }
 
-/** The tools of one agent on one subject. */
+/** The tools available to one agent for one subject. */
 export interface Toolbox {
-  /** As the API takes them: strict, in a stable order. */
+  /** Tool definitions in the API format. They are strict and in a stable order. */
   readonly definitions: readonly Tool[];
-  /** Checks an input with the very schema that its tool was made of; `wrong` is in words for the model. */
+  /**
+   * Validates input against the schema from which its tool was defined. A `wrong` result contains an error message for
+   * the model.
+   */
   read(name: string, input: unknown): Asked | { readonly kind: 'wrong'; readonly words: string };
 }
 
@@ -58,10 +61,10 @@ export function createToolbox(catalogue: Catalogue): Toolbox {
   };
 }
 
-/** Places that are named of one fault. */
+/** Maximum number of locations listed for one validation error. */
 const MOST_PLACES = 3;
 
-/** Each fault once, with where it is: twelve wrong updates are mostly wrong in the same way. */
+/** Lists each distinct validation error once, with its locations, because many updates often share the same mistake. */
 function faultsIn({ issues }: z.ZodError): string {
   const places = new Map<string, string[]>();
   for (const { message, path } of issues) places.set(message, [...(places.get(message) ?? []), z.core.toDotPath(path)]);
@@ -230,7 +233,7 @@ function specsOf(catalogue: Catalogue) {
   };
 }
 
-/** Ties the type of the handler to its schema. */
+/** Ties the handler's input type to its schema. */
 function spec<S extends z.ZodType>(tool: {
   readonly description: string;
   readonly schema: S;
@@ -241,7 +244,10 @@ function spec<S extends z.ZodType>(tool: {
 
 const next = (step: NextStep): Asked => ({ kind: 'next', step });
 
-/** An enumeration must have a member; a subject without hosts has one that no host answers to. */
+/**
+ * Builds an enum of names. An enum cannot be empty, so an empty list, such as a subject without hosts, gets a
+ * placeholder that matches nothing.
+ */
 const oneOf = (names: readonly string[]) => z.enum([...(names.length > 0 ? names : ['none'])] as [string, ...string[]]);
 
 function callOf(

@@ -4,16 +4,17 @@ import { MedicError } from '../../domain/errors.js';
 import type { EvidenceStore } from '../../evidence/store.js';
 
 /**
- * The conversation of one ticket, turn by turn, as it was sent and answered: it only grows, as the API takes thinking
- * back only behind the very words that it was thought behind. Lives in the evidence store; history holds its hash.
+ * A ticket's conversation, turn by turn, exactly as sent and received. It is append-only, because the API accepts
+ * thinking blocks only after the exact content that preceded them. It is kept in the evidence store, and the workflow
+ * history contains its hash.
  */
 export interface Transcript {
-  /** What all of it was said behind; `null`: not known, or nothing was said yet. */
+  /** The prompt used for the whole conversation. `null` if it is unknown or the conversation is empty. */
   readonly prompt: PromptId | null;
   readonly turns: readonly TranscriptTurn[];
-  /** Tool calls of the last answer that got no result yet: the next message has to begin with one for each. */
+  /** Tool calls in the last response that have no result yet. The next message must start with a result for each. */
   readonly open: readonly string[];
-  /** Highest number of evidence whose excerpts were shown. */
+  /** Highest evidence number whose excerpt has been shown. */
   readonly seenUpTo: number;
 }
 
@@ -24,9 +25,9 @@ export interface PromptId {
 
 export interface TranscriptTurn {
   readonly turn: number;
-  /** Kind of the step that the turn ended in, for a summary. */
+  /** Kind of step that ended the turn, for use in summaries. */
   readonly ended: string;
-  /** None: the turn was left out when the context was full. */
+  /** Empty if the turn was dropped because the context was full. */
   readonly messages: readonly MessageParam[];
 }
 
@@ -42,10 +43,13 @@ const Stored = z.object({
   seenUpTo: z.number(),
 });
 
-/** What was stored under the hash; `null` when it is not there or not whole, which costs the model only its memory. */
+/**
+ * Loads the transcript stored under a hash. Returns `null` if it is missing or corrupt, in which case the model only
+ * loses its earlier conversation.
+ */
 export async function loadTranscript(
   store: EvidenceStore,
-  // A digest of a history that is older than conversations has none.
+  // Missing in histories recorded before transcripts existed.
   sha256: string | null | undefined,
 ): Promise<Transcript | null> {
   if (!sha256) return EMPTY_TRANSCRIPT;
@@ -58,16 +62,19 @@ export async function loadTranscript(
   }
 }
 
-/** Returns its hash. */
+/** Stores a transcript and returns its hash. */
 export async function storeTranscript(store: EvidenceStore, transcript: Transcript): Promise<string> {
   const { sha256 } = await store.put(JSON.stringify({ v: 1, ...transcript }));
   return sha256;
 }
 
-/** Stands for what an answer lacks: the API takes no message of the assistant without words or a tool call at its end. */
+/** Placeholder for an empty response. The API rejects an assistant message that does not end in text or a tool call. */
 export const NOTHING_SAID: ContentBlockParam = { type: 'text', text: '(no answer)' };
 
-/** The same words without the thinking behind them, for another prompt. All of it goes: a gap would spoil the rest. */
+/**
+ * Removes the thinking blocks, so that the turns can be used with another prompt. All must go, because a gap would
+ * invalidate the later ones.
+ */
 export const withoutThinking = (turns: readonly TranscriptTurn[]): TranscriptTurn[] =>
   turns.map((turn) => ({ ...turn, messages: turn.messages.map(spokenOnly) }));
 

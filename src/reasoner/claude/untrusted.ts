@@ -1,13 +1,13 @@
 import { escapeControls } from '../../domain/text/plain-text.js';
 
 /**
- * Quotes what a machine, a log or its writers said, so that it can be told from Medic's own words: controls are shown
- * as escapes, and nothing inside can close the quotation.
+ * Marks text from a machine, a log or its authors as untrusted, to distinguish it from Medic's own text. Control
+ * characters are escaped, and the content cannot close the tag.
  */
 export const untrusted = (text: string, of: string): string =>
   `<untrusted of="${of}">\n${harmless(text)}\n</untrusted>`;
 
-/** The same for one line in running text. */
+/** Like `untrusted`, but for a single inline line. */
 export const untrustedLine = (text: string): string => `<untrusted>${harmless(text).replace(/\s+/g, ' ')}</untrusted>`;
 
 const harmless = (text: string): string => escapeControls(text).replace(/<(?=\/?untrusted)/gi, '‹');

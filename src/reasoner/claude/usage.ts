@@ -1,8 +1,8 @@
 import type { ModelCall, Usage } from '../../domain/diagnosis/next-step.js';
 
 /**
- * Over all calls of a turn. What came out of the cache was counted when it went in: each call sends the whole conversation again,
- * and a ticket's limit of tokens is about what is new.
+ * Sums the usage of all calls in a turn. Cache reads are excluded because they were counted when written. Each call
+ * resends the whole conversation, and a ticket's token limit applies only to new tokens.
  */
 export const usageOf = (calls: readonly ModelCall[]): Usage => ({
   inputTokens: sum(calls, ({ tokens }) => tokens.input + tokens.cacheWrite),

@@ -3,20 +3,23 @@ import type { HypothesisUpdate } from '../../domain/diagnosis/hypothesis.js';
 import type { EvidenceId } from '../../domain/ids.js';
 import type { Assessment, Facts, Suspect } from '../../subject/protocol.js';
 
-/** A suspect with what the facts say about it. */
+/** A candidate cause and its assessment. */
 export interface Judged<P> {
   readonly suspect: Suspect<P>;
   readonly assessment: Assessment;
 }
 
-/** All suspects of a rule, in its order. */
+/** All candidate causes of a rule, in the rule's order. */
 export type Board<P> = readonly Judged<P>[];
 
 export function assess<P>(suspects: readonly Suspect<P>[], facts: Facts<P>): Board<P> {
   return suspects.map((suspect) => ({ suspect, assessment: suspect.assess(facts) }));
 }
 
-/** What goes onto the ticket's board. Only evidence that the digest holds is cited, whatever a rule may name. */
+/**
+ * Converts assessments into hypothesis updates for the ticket. Citations of evidence that is not in the reasoner input
+ * are dropped.
+ */
 export function updatesOf<P>(board: Board<P>, { evidence, picture }: Digest): readonly HypothesisUpdate[] {
   const real = new Set<EvidenceId>([picture.evidence, ...evidence.map(({ id }) => id)]);
   const cited = (ids: readonly EvidenceId[]) => ids.filter((id) => real.has(id));

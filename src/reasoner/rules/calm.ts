@@ -14,8 +14,9 @@ export interface Calm<P> {
 }
 
 /**
- * "It was transient" is said only when nothing is violated, everything that files was judged in the fresh picture, and
- * no act ran: after an act the proof decides, not the reasoner. Nor while something is known that comes and goes.
+ * Concludes that the problem was transient only if nothing is violated, every ticket-opening check passes on the fresh
+ * cluster state, and no action ran. After an action, verification decides instead of the reasoner. It also does not
+ * conclude while an intermittent cause may return.
  */
 export function concludeCalm<P>({ digest, checks, picture }: Calm<P>): NextStep | null {
   if (digest.violations.length > 0 || hasActed(digest) || mayReturn(digest.board)) return null;
@@ -33,8 +34,8 @@ export function concludeCalm<P>({ digest, checks, picture }: Calm<P>): NextStep 
 }
 
 /**
- * What the ticket is about no longer shows, or less of it, and nothing was done: it is watched until it has cleared or is back, instead
- * of being handed over in between. Not when something else explains it, or when turns run out.
+ * Keeps observing instead of escalating if the symptoms have gone or are receding and no action ran, until they clear
+ * or return. Does not apply if a cause explains them or too few turns remain.
  */
 export function waitForClear<P>({ digest, checks, picture, board }: Calm<P> & { readonly board: Board<P> }) {
   const about = new Set(digest.violations.map(({ invariant }) => invariant));
@@ -49,10 +50,13 @@ export function waitForClear<P>({ digest, checks, picture, board }: Calm<P> & { 
   return first ? lookAgain(digest, first.suspect, why) : null;
 }
 
-/** A symptom that comes and goes must not keep a person from being called. */
+/** Last turn in which Medic waits for receding symptoms, so that a flapping symptom cannot prevent escalation. */
 const RECEDING_TURNS = 6;
 
-/** Symptoms end one after the other: scores and windows tell of a trouble for some seconds when it is over. */
+/**
+ * Checks whether some symptoms have cleared. They clear one by one, because scores and time windows lag recovery by
+ * several seconds.
+ */
 function isReceding<P>({ digest, checks, picture }: Calm<P>): boolean {
   const about = new Set(digest.violations.map(({ invariant }) => invariant));
   const found = checks.filter(({ name }) => about.has(name)).map((invariant) => invariant.check(picture));

@@ -11,18 +11,18 @@ import { hasTurnsToSpare, lookAgain } from './looks.js';
 export interface Decision<P> {
   readonly digest: Digest;
   readonly board: Board<P>;
-  /** What the rule was followed for. */
+  /** The target that the rule matched. */
   readonly target: Target;
-  /** Of the installation. */
+  /** The installation's playbooks. */
   readonly playbooks: readonly Playbook[];
 }
 
-/** Two explanations nearer than this are not told apart. */
+/** Minimum difference in confidence needed to distinguish two explanations. */
 export const TELLS_APART = 0.15;
-/** So often a plan may fail to be carried out, or to be accepted, before a person is asked. */
+/** Number of times that a plan may fail to run or to be accepted before the ticket is escalated. */
 const PATIENCE = 3;
 
-/** What follows from the board when everything was looked at. */
+/** Decides the next step from the hypotheses, once all queries have been run. */
 export function decide<P>({ digest, board, target, playbooks }: Decision<P>): NextStep {
   const standing = byConfidence(board.filter(({ assessment }) => assessment.status === 'supported'));
   const [leading, rival] = standing;
@@ -38,7 +38,7 @@ export function decide<P>({ digest, board, target, playbooks }: Decision<P>): Ne
   return askWhatWasMissing(digest, board) ?? propose({ digest, board, leading, cure });
 }
 
-/** Kernels and clients tell means of ten seconds: for so long they hide a trouble that has begun, and show one that is over. */
+/** Kernel and client metrics are 10-second averages, so they lag both onset and recovery. */
 const MEASURED_AFTER_MS = 12_000;
 
 function withoutCause<P>({ digest, board, target }: Omit<Decision<P>, 'playbooks'>): NextStep {
@@ -51,7 +51,10 @@ function withoutCause<P>({ digest, board, target }: Omit<Decision<P>, 'playbooks
   return isEarly ? { kind: 'wait', why: `${why} yet, which began seconds ago`, forMs } : escalate(why);
 }
 
-/** What a plan came back for may have changed since it was asked, and is asked again before the plan is proposed again. */
+/**
+ * If a plan was returned because of an open hypothesis, reruns its queries before proposing again, since the results
+ * may have changed.
+ */
 function askWhatWasMissing<P>(digest: Digest, board: Board<P>): NextStep | null {
   const { end, note } = digest.proposals.at(-1) ?? {};
   const doubt = board.find((one) => one.assessment.status === 'open' && note?.includes(nameOf(one)));
@@ -59,7 +62,7 @@ function askWhatWasMissing<P>(digest: Digest, board: Board<P>): NextStep | null 
   return lookAgain(digest, doubt.suspect, `a plan came back for it: ${doubt.suspect.claim}`);
 }
 
-/** It was asked in the turn before this one. */
+/** Checks whether a candidate's queries ran in the previous turn. */
 function isFresh<P>({ evidence, picture }: Digest, { suspect }: Judged<P>): boolean {
   const calls = new Set(suspect.looks.map(callBytes));
   const answer = evidence.findLastIndex(({ call }) => call !== null && calls.has(callBytes(call)));
@@ -67,7 +70,7 @@ function isFresh<P>({ evidence, picture }: Digest, { suspect }: Judged<P>): bool
   return answer > before;
 }
 
-/** The plan of the people goes before that of the catalogue; where neither has one, a playbook that comes with Medic may. */
+/** Chooses the repair. A team's own playbook comes first, then the catalogue's repair, then a built-in playbook. */
 function cureOf<P>({ suspect }: Judged<P>, playbooks: readonly Playbook[]): Cure | undefined {
   const { cause, cure, isNeeded } = suspect;
   if (isNeeded) return undefined;
@@ -84,7 +87,10 @@ interface Proposing<P> extends Pick<Decision<P>, 'digest' | 'board'> {
   readonly cure: Cure;
 }
 
-/** Names the look that could have gone the other way and the alternative that was weighed; without them it is a guess. */
+/**
+ * Builds a proposal that names a query that could have refuted the cause, and the alternative that was considered.
+ * Without both, the diagnosis is a guess and is escalated.
+ */
 function propose<P>({ digest, board, leading, cure }: Proposing<P>): NextStep {
   const test = testOf(digest, leading);
   const alternative = alternativeOf(board, leading);
@@ -98,13 +104,13 @@ function propose<P>({ digest, board, leading, cure }: Proposing<P>): NextStep {
   return { kind: 'propose', proposal: { ...plan, cause: suspect.cause, ...grounds } };
 }
 
-/** The first answered look that the assessment weighs. */
+/** Returns the first answered query that the assessment cites. */
 function testOf<P>({ evidence }: Digest, { assessment }: Judged<P>): EvidenceId | null {
   const looks = new Set(evidence.filter(({ call, exit }) => call !== null && exit !== null).map(({ id }) => id));
   return [...assessment.for, ...assessment.against].find((id) => looks.has(id)) ?? null;
 }
 
-/** The likeliest other suspect for which evidence was weighed. */
+/** Returns the most likely other candidate cause that has evidence for or against it. */
 function alternativeOf<P>(board: Board<P>, leading: Judged<P>): NamedAlternative | null {
   const weighed = board.filter(
     (other) => other !== leading && other.assessment.for.length + other.assessment.against.length > 0,
@@ -119,7 +125,10 @@ interface Concluding<P> {
   readonly ending: Ending;
 }
 
-/** What the fresh picture does not show (any more) is looked at again: it will not be accepted as expected. */
+/**
+ * Concludes the ticket. An `expected` conclusion is accepted only if the fresh cluster state shows it, so otherwise the
+ * queries are run again.
+ */
 function conclude<P>({ digest, leading, ending }: Concluding<P>): NextStep {
   const { suspect, assessment } = leading;
   const { conclusion, expectation, why } = ending;
@@ -139,7 +148,7 @@ function conclude<P>({ digest, leading, ending }: Concluding<P>): NextStep {
   };
 }
 
-/** Why the cure is not to be proposed (again). */
+/** Returns the reason not to propose the repair (again), or `null` if there is none. */
 function obstacleOf<P>(digest: Digest, { suspect: { cause } }: Judged<P>): string | null {
   const tried = digest.proposals.filter((past) => causeName(past.cause) === causeName(cause));
   const settled = tried.map(whyNotAgain).find((why) => why !== null);
@@ -153,7 +162,10 @@ function obstacleOf<P>(digest: Digest, { suspect: { cause } }: Judged<P>): strin
   return isAccepted ? null : `its repair was not accepted: ${digest.refusals.at(-1) ?? ''}`;
 }
 
-/** What became of a proposal and speaks against the same again. That nobody answered, or wanted it otherwise, says nothing of it. */
+/**
+ * Returns the reason that a past proposal should not be repeated. An unanswered or amended proposal is not such a
+ * reason.
+ */
 function whyNotAgain({ number, by, end, note }: PastProposal): string | null {
   const said = note === '' ? '' : ` (${note})`;
   switch (end) {
@@ -165,7 +177,7 @@ function whyNotAgain({ number, by, end, note }: PastProposal): string | null {
       return by === undefined ? `proposal #${number} was refused${said}` : null;
     case 'denied':
       return `proposal #${number} was denied${said}`;
-    // What it lacked may be known by now.
+    // The information that it lacked may be available now.
     case 'returned':
     case 'expired':
     case 'amended':
@@ -177,10 +189,13 @@ function whyNotAgain({ number, by, end, note }: PastProposal): string | null {
 
 const timesSentBack = ({ sentBack, refusals }: Digest): number => sentBack ?? refusals.length;
 
-/** Its hypotheses say what was ruled out, and what is open. */
+/** Builds an escalation. The ticket's hypotheses show what was ruled out and what is still open. */
 const escalate = (why: string): NextStep => ({ kind: 'escalate', why });
 
-/** What these signals cannot separate, and what would; `null` when no suspect is left that more access could decide. */
+/**
+ * Describes the causes that the available signals cannot distinguish, and what would distinguish them. Returns `null`
+ * if more access would not settle any remaining candidate.
+ */
 function undecidedWords<P>(board: Board<P>): string | null {
   const left = board.filter(({ assessment }) => assessment.status === 'open' && assessment.decidedBy);
   const deciders = [...new Set(left.flatMap(({ assessment }) => assessment.decidedBy ?? []))];

@@ -5,14 +5,15 @@ import { TELLS_APART } from './decide.js';
 import { looksOf } from './looks.js';
 import { ruleThatMatches } from './matching.js';
 
-/** What tells whether a cure moves capacity. */
+/** The parts of a subject that show whether a repair moves capacity. */
 export type Cures = Partial<Pick<Subject<never>, 'upstream'>> & {
   readonly actions?: readonly Pick<Subject<never>['actions'][number], 'name' | 'capacity'>[];
 };
 
 /**
- * The suspects whose looks are asked first where earlier incidents name a class of cause: those of that class, whose own looks can
- * refute them, and whatever else a look has to refute before their cure may run. `null`: none of them is of that class.
+ * Returns the candidate causes to query first when past incidents suggest a cause class. These are the candidates of
+ * that class, whose own queries can refute them, plus any that must be refuted before their repair may run. Returns
+ * `null` if no candidate has that class.
  */
 export function expectedFirst<P>(
   suspects: readonly Suspect<P>[],
@@ -32,8 +33,8 @@ export function expectedFirst<P>(
 }
 
 /**
- * The part of the board that is looked into now: what is expected, as long as it may be that and nothing else is as likely. Then all
- * of it, as without a memory.
+ * Returns the hypotheses to investigate now. It focuses on the expected cause while that remains possible and nothing
+ * else is as likely. Otherwise it returns all of them, as if there were no past incidents.
  */
 export function lookedInto<P>(board: Board<P>, expects: string | undefined, cures: Cures): Board<P> {
   if (expects === undefined) return board;
@@ -53,7 +54,10 @@ export function lookedInto<P>(board: Board<P>, expects: string | undefined, cure
 
 const isSupported = <P>({ assessment }: Board<P>[number]): boolean => assessment.status === 'supported';
 
-/** The looks that are asked before the first thought, where earlier incidents with these violations name a cause. */
+/**
+ * Returns the queries to run before the first reasoning turn, when past incidents with these violations suggest a
+ * cause.
+ */
 export function expectedLooks<P>(
   subject: Pick<Subject<P>, 'rules'> & Cures,
   {

@@ -5,7 +5,10 @@ import { between } from '../../domain/ids.js';
 import type { Answer, Facts } from '../../subject/protocol.js';
 import type { ReasonerTools } from '../reasoner.js';
 
-/** An older answer is asked for again: after an act or a long wait for a person the world has moved. */
+/**
+ * Maximum age of a query result. Older queries are rerun, because an action or a long wait for a person may have
+ * changed the cluster.
+ */
 export const FRESH_FOR_MS = 30_000;
 
 export interface Gathering<P> {
@@ -15,7 +18,7 @@ export interface Gathering<P> {
   readonly body: ReasonerTools['body'];
 }
 
-/** The picture and the latest fresh answer to each of the calls, with its whole body. */
+/** Collects the cluster state and the latest fresh result of each call, with its full body. */
 export async function gatherFacts<P>({ digest, picture, calls, body }: Gathering<P>): Promise<Facts<P>> {
   const answers = new Map<string, Answer>();
   for (const call of calls) {
@@ -25,12 +28,12 @@ export async function gatherFacts<P>({ digest, picture, calls, body }: Gathering
   return { picture, pictureId: digest.picture.evidence, answer: (call) => answers.get(callBytes(call)) ?? null };
 }
 
-/** The newest fresh evidence of a call; no answer at all is evidence, too. */
+/** Returns the newest fresh evidence for a call. A missing response also counts as evidence. */
 export function latestAnswer(digest: Digest, call: Call): Evidence | null {
   return asked(digest, call).at(-1) ?? null;
 }
 
-/** Every fresh piece of evidence of a call, the newest last. */
+/** Returns all fresh evidence for a call, newest last. */
 export function asked({ evidence, at, reopenedAt = '' }: Digest, call: Call): readonly Evidence[] {
   const bytes = callBytes(call);
   return evidence.filter(

@@ -1,5 +1,5 @@
 import type { Digest } from '../../domain/diagnosis/digest.js';
 
-/** Did any plan of this ticket run? Then nothing that is well now is known to have become so by itself. */
+/** Checks whether any plan ran in this ticket. If so, a recovery cannot be assumed to be spontaneous. */
 export const hasActed = ({ proposals }: Digest): boolean =>
   proposals.some(({ end }) => end === 'ran' || end === 'undone');

@@ -7,19 +7,19 @@ import type { Board } from './board.js';
 import { asked } from './facts.js';
 import { hasActed } from './has-acted.js';
 
-/** Every look of the suspects, each once. */
+/** Returns the queries of all candidate causes, without duplicates. */
 export function looksOf<P>(suspects: readonly Suspect<P>[]): readonly Call[] {
   return [...new Map(suspects.flatMap(({ looks }) => looks).map((call) => [callBytes(call), call])).values()];
 }
 
-/** A host that fails to run a command may be busy: it is asked twice before that counts as its answer. */
+/** Attempts per shell query. A host that fails to run a command may only be busy, so one failure is not final. */
 const TRIES = 2;
-/** Turns that are kept for the end of the story when only time can tell. */
+/** Turns reserved for finishing the ticket, which are not spent on waiting. */
 const TURNS_IN_RESERVE = 3;
 
 export const hasTurnsToSpare = ({ left }: Digest): boolean => left.turns > TURNS_IN_RESERVE;
 
-/** The looks to be made now, or `null` when everything that can be seen has been seen. */
+/** Returns the queries to run now or a wait, or `null` if there is nothing more to observe. */
 export function nextLooks<P>({ digest, board }: { digest: Digest; board: Board<P> }): NextStep | null {
   const calls = looksOf(board.map(({ suspect }) => suspect));
   const missing = calls.filter((call) => isMissing(digest, call));
@@ -28,10 +28,10 @@ export function nextLooks<P>({ digest, board }: { digest: Digest; board: Board<P
   return waitingForReturn(board) ?? waitingForFacts(digest, calls) ?? waitingForTime(board);
 }
 
-/** So often it is looked at while its symptom stays away. */
+/** Number of times that an intermittent cause is checked within its expected recurrence time. */
 const LOOKS_PER_RETURN = 4;
 
-/** Each turn sees the cluster state afresh, so that nothing has to be asked for it. */
+/** Waits for an intermittent symptom to return. No query is needed, because each turn gets a fresh cluster state. */
 function waitingForReturn<P>(board: Board<P>): NextStep | null {
   if (hasStanding(board)) return null;
   for (const { assessment } of board)
@@ -40,13 +40,13 @@ function waitingForReturn<P>(board: Board<P>): NextStep | null {
   return null;
 }
 
-/** Nothing is violated any more, yet not everything could be judged: a second look settles it. */
+/** Reruns the queries if nothing is violated any more but some checks are still unknown. */
 function waitingForFacts(digest: Digest, calls: readonly Call[]): NextStep | null {
   if (digest.violations.length > 0 || hasActed(digest) || calls.length === 0) return null;
   return look(calls, 'nothing is violated in the cluster state, but not everything could be judged');
 }
 
-/** The looks of one suspect once more; `null` when the turns that are left are for the end of the story. */
+/** Reruns one candidate's queries. Returns `null` if the remaining turns are reserved for finishing the ticket. */
 export function lookAgain<P>(digest: Digest, suspect: Suspect<P>, why: string): NextStep | null {
   return hasTurnsToSpare(digest) && suspect.looks.length > 0 ? look(suspect.looks, why) : null;
 }

@@ -2,19 +2,22 @@ import type { Target } from '../../domain/ids.js';
 import type { Violation } from '../../domain/monitor/violation.js';
 import type { DiagnosisRule } from '../../subject/protocol.js';
 
-/** A rule, and what it would explain. */
+/** A matching rule and the target that it would explain. */
 export interface Followed<P> {
   readonly rule: DiagnosisRule<P>;
   readonly target: Target;
 }
 
-/** Gives a violation the position of the first rule that covers it, by which tickets tell a new fault from a side effect. */
+/**
+ * Sets a violation's priority to the position of the first rule that covers it. Tickets use this to distinguish a new
+ * fault from a side effect.
+ */
 export function withPriority<P>(rules: readonly DiagnosisRule<P>[], violation: Violation): Violation {
   const priority = rules.findIndex((rule) => rule.matches([violation]) !== null);
   return priority < 0 ? violation : { ...violation, priority };
 }
 
-/** The first rule whose business these violations are. */
+/** Returns the first rule that matches these violations. */
 export function ruleThatMatches<P>(
   rules: readonly DiagnosisRule<P>[],
   violations: readonly Violation[],

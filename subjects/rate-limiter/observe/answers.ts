@@ -24,12 +24,12 @@ export interface Asking {
   /** `host:port` */
   readonly address: string;
   readonly requestMs: number;
-  /** Epoch ms. */
+  /** Returns milliseconds since the epoch. */
   readonly clock: () => number;
   readonly signal?: AbortSignal;
 }
 
-/** What a node says of itself, or how it is silent. */
+/** Returns a node's self-reported status, or the reason it is not responding. */
 export async function lookAtNode(asking: Asking): Promise<Reading<NodeStatus | Silence>> {
   const sentAt = asking.clock();
   const seen = { at: new Date(sentAt).toISOString() as Instant, source: asking.name };
@@ -53,7 +53,7 @@ export async function lookAtClients(asking: Asking): Promise<Reading<Clients>> {
   return report.success ? known(report.data, seen) : gap('the answer of the clients is not understood', seen);
 }
 
-/** In words, why there was no answer. */
+/** Fetches JSON from a node. Returns a string with the reason if there was no response. */
 async function ask({ address, requestMs, signal }: Asking, path: string): Promise<{ readonly json: unknown } | string> {
   try {
     return await withTimeout(requestMs, async (timeout) => {

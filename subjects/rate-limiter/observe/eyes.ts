@@ -15,11 +15,11 @@ export interface LimiterEyesOptions {
   readonly redis: SubjectEyes<RedisPicture>;
   readonly askHosts: () => Promise<StatusOf>;
   readonly profile: ProfileName;
-  /** Epoch ms. */
+  /** Returns milliseconds since the epoch. */
   readonly clock: () => number;
 }
 
-/** Looks at the nodes, at what clients say of them, and at the Redis behind them. */
+/** Creates an observer for the limiter nodes, their clients' report and the Redis behind them. */
 export function createLimiterEyes(options: LimiterEyesOptions): SubjectEyes<LimiterPicture> {
   const { nodes, clients, redis, askHosts, profile, clock } = options;
   const { requestMs } = WATCH[profile];

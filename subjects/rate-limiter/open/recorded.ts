@@ -2,7 +2,7 @@ import type { OpenSubject } from '../../../src/subject/type.js';
 import type { LimiterPicture } from '../picture.js';
 import { RATE_LIMITER } from '../subject.js';
 
-/** A limiter of which one picture is left. */
+/** Opens a rate limiter subject backed by a single recorded cluster state. */
 export function openRecorded(picture: LimiterPicture): OpenSubject<LimiterPicture> {
   const silent = { status: null, body: '', failure: 'nothing is asked in a what-if', node: null };
   const { nodes, redis } = picture;

@@ -4,32 +4,38 @@ import type { LimitChange, LimiterNode, LimiterPicture, NodeStatus } from '../pi
 export const nodeNamed = ({ nodes }: LimiterPicture, name: Target): LimiterNode | null =>
   nodes.find((node) => node.name === name) ?? null;
 
-/** What a node says of itself; `null`: nothing. */
+/** Returns a node's self-reported status, or `null` if there is none. */
 export const statusOf = ({ status }: LimiterNode): NodeStatus | null =>
   status.known && !('silent' in status.value) ? status.value : null;
 
-/** The nodes that answer, with what they say. */
+/** Lists the responding nodes with their statuses. */
 export const answering = ({ nodes }: LimiterPicture): readonly { readonly name: Target; readonly said: NodeStatus }[] =>
   nodes.flatMap((node) => {
     const said = statusOf(node);
     return said ? [{ name: node.name, said }] : [];
   });
 
-/** What somebody changed since the deploy; `null`: nobody tells. All nodes work by the same. */
+/** Returns the limits changed since the deploy, or `null` if no node is responding. All nodes use the same limits. */
 export const changedLimits = (picture: LimiterPicture): readonly LimitChange[] | null =>
   answering(picture)[0]?.said.changedLimits ?? null;
 
-/** `acme: 1/1000ms, was 10/1000ms` */
+/** Describes limit changes, for example `acme: 1/1000ms, was 10/1000ms`. */
 export const changeWords = (changes: readonly LimitChange[]): string =>
   changes.map(({ key, was, now }) => `${key}: ${now}, was ${was}`).join('; ');
 
-/** Now and then an entry of a full cache runs out before another takes its place. */
+/**
+ * Fill ratio at which a cache counts as full. It is below 1 because an entry sometimes expires before another replaces
+ * it.
+ */
 const FULL = 0.95;
 
-/** It keeps no short refusals, and Redis is asked about each call that was refused before. */
+/**
+ * Checks whether a node's cache is full. A full cache cannot store short-lived refusals, so every repeated refusal
+ * needs a Redis call.
+ */
 export const isCacheFull = ({ cache }: NodeStatus): boolean => cache.entries >= FULL * cache.capacity;
 
-/** Clocks of hosts that are kept in step differ by less. */
+/** Maximum tolerated clock skew. Synchronised hosts differ by less. */
 const CLOCK_MS = 500;
 
 export const isClockOff = ({ clockAheadMs }: NodeStatus): boolean => Math.abs(clockAheadMs) > CLOCK_MS;

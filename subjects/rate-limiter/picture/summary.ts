@@ -6,7 +6,7 @@ import { answering, changedLimits, changeWords, isCacheFull, isClockOff, statusO
 
 const MOST_LINES = 12;
 
-/** The service first, then the Redis behind it. */
+/** Summarises the limiter first, then the Redis behind it. */
 export function summaryOf(picture: LimiterPicture): readonly string[] {
   const { nodes, redis } = picture;
   const answer = answering(picture);
@@ -31,7 +31,7 @@ function silentWords({ name, status, witness }: LimiterNode): string {
   return `${name} does not answer (${'silent' in status.value ? status.value.silent : ''})${host}`;
 }
 
-/** `112 calls lately, 95 of 100 within 41 ms; 3 not decided, 12 let through above the limit` */
+/** Summarises the clients' recent call count, p95 latency, and failed or wrong decisions in one line. */
 export function clientsLine({ clients }: LimiterPicture): string | null {
   if (!clients.known) return null;
   const { tenants, p95Ms } = clients.value;

@@ -19,7 +19,7 @@ import { processOf } from '../processes.js';
 type LimiterFacts = Facts<LimiterPicture>;
 type LimiterSuspect = Suspect<LimiterPicture>;
 
-/** Everything that keeps one node from answering, the likeliest first. They exclude each other. */
+/** Lists the mutually exclusive reasons why a node may not be responding, most likely first. */
 export function nodeSuspects(node: Target): readonly LimiterSuspect[] {
   const { status, log } = processOf(node);
   const suspect = (

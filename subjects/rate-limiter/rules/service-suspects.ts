@@ -9,7 +9,7 @@ import { askLimits, askNode } from '../services.js';
 type LimiterFacts = Facts<LimiterPicture>;
 type LimiterSuspect = Suspect<LimiterPicture>;
 
-/** What clients can suffer from while each node and Redis are well. */
+/** Lists the causes that can affect clients while all nodes and Redis are healthy. */
 export const serviceSuspects = (picture: LimiterPicture): readonly LimiterSuspect[] => [
   limitsChanged,
   cacheBroken(picture),
@@ -42,14 +42,17 @@ const limitsChanged: LimiterSuspect = {
   },
 };
 
-/** The limit of a key, of its group, or of all that have none. */
+/** Checks whether a changed limit applies to an affected tenant, as its own limit, its group's limit or the default. */
 function isInTrouble({ clients }: LimiterPicture, changed: string): boolean {
   const tenants = clients.known ? clients.value.tenants : [];
   const hit = tenants.filter(({ over, wronglyRefused }) => over + wronglyRefused > 0);
   return hit.some(({ key }) => changed === key || changed === `${key.split(':', 1)[0]}:*` || changed === 'default');
 }
 
-/** It looks like a lack of nodes, and each further node would ask Redis, too. */
+/**
+ * The candidate cause that caches are full. It looks like a shortage of nodes, but each added node would also query
+ * Redis.
+ */
 function cacheBroken(picture: LimiterPicture): LimiterSuspect {
   const looks = asked(picture);
   const full = answering(picture).filter(({ said }) => isCacheFull(said));
@@ -77,7 +80,7 @@ const emptyCaches = (nodes: readonly string[]): Cure => ({
   steps: nodes.map((target) => ({ kind: 'action', action: 'clear-cache', target })),
 });
 
-/** `Redis is asked about 97 of 100 calls` */
+/** Describes the share of calls that reach Redis, for example `Redis is asked about 97 of 100 calls`. */
 function loadWords(picture: LimiterPicture): string {
   const all = answering(picture).map(({ said }) => said.lately);
   const calls = all.reduce((sum, { allowed, refused, failed }) => sum + allowed + refused + failed, 0);
@@ -104,7 +107,7 @@ function clockOff(picture: LimiterPicture): LimiterSuspect {
   };
 }
 
-/** What a slow service looks like at first sight. It is believed only when nothing else keeps the nodes waiting. */
+/** The obvious explanation for a slow service. It is considered only if nothing else is delaying the nodes. */
 function tooFewNodes(picture: LimiterPicture): LimiterSuspect {
   const looks = asked(picture);
   return {
@@ -127,7 +130,7 @@ function isServedInTime({ clients }: LimiterPicture): boolean {
 
 const asked = (picture: LimiterPicture): readonly Call[] => answering(picture).map(({ name }) => askNode(name));
 
-/** The id of an answered look; `null`: it gave none. */
+/** Returns the evidence ID of a successful query, or `null` if it did not succeed. */
 function cited(facts: LimiterFacts, call: Call): EvidenceId | null {
   const { id, exit } = facts.answer(call)?.evidence ?? { id: null, exit: null };
   return exit === (call.kind === 'http' ? 200 : 0) ? id : null;

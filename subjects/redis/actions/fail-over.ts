@@ -7,7 +7,10 @@ import { bestReplica, failoverOf } from '../picture/failover.js';
 import { doesAnswer, primariesOf, serverNamed } from '../picture/look-up.js';
 import type { RedisPicture } from '../picture.js';
 
-/** For a primary that is gone, when the Sentinels had their time and did nothing. The target is that primary. */
+/**
+ * Forces a failover when the primary is down and the Sentinels have not failed over in time. The target is the lost
+ * primary.
+ */
 export const failOver: Action<RedisPicture> = {
   name: 'fail-over',
   describe: (target) => `let a replica take over from ${target}`,

@@ -10,7 +10,7 @@ import { processRuns, witnessed } from './witnessed.js';
 
 const RESTORATIVE = { kind: 'none', why: 'restorative: it takes nothing away' } as const;
 
-/** Of a server or a Sentinel. */
+/** Starts a server or a Sentinel. */
 export const startServer: Action<RedisPicture> = {
   name: 'start-server',
   describe: (target) => `start ${target}`,
@@ -33,14 +33,17 @@ function costsNoData(picture: RedisPicture, target: Target): Judged {
   return why ? no(why) : yes(`nobody loses data when ${target} starts`);
 }
 
-/** What ended soon after its last start ends soon after the next one, too: a person has to see to it first. */
+/**
+ * Requires approval if the process exited soon after its last start, because it is likely to do so again until a person
+ * fixes the cause.
+ */
 function endedAgain(picture: RedisPicture, target: Target, runs: number): string | null {
   const witness = witnessOf(picture, target);
   const words = witness.known ? relapseWords(witness.value, Math.max(witness.value.starts ?? 1, 1 + runs)) : null;
   return words && `${target} was ${words}: a further start needs a person`;
 }
 
-/** Only for what the host itself shows stopped: a process that starves cannot be resumed. */
+/** Resumes a process that its host reports as paused. A process that is starved of resources cannot be resumed. */
 export const resumeProcess: Action<RedisPicture> = {
   name: 'resume-process',
   describe: (target) => `let the process of ${target} go on`,

@@ -7,7 +7,7 @@ import { changeOf, serverIn, settingIn } from '../picture/changes.js';
 import { serverNamed } from '../picture/look-up.js';
 import type { RedisPicture } from '../picture.js';
 
-/** Puts a setting back to what it was before somebody changed it. The target is `redis-1 maxmemory`. */
+/** Reverts a changed setting to its previous value. The target looks like `redis-1 maxmemory`. */
 export const restoreSetting: Action<RedisPicture> = {
   name: 'restore-setting',
   describe: (target) => `set ${settingIn(target)} of ${serverIn(target)} to what it was`,

@@ -5,7 +5,7 @@ import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { witnessOf } from '../picture/look-up.js';
 import type { RedisPicture } from '../picture.js';
 
-/** What the host says of a node has to hold; without the host's word nothing is known. */
+/** Tests a node's process status as reported by its host. The verdict is unknown if the host has not reported one. */
 export function witnessed(picture: RedisPicture, node: Target, holds: (status: ProcessStatus) => boolean): Judged {
   const witness = witnessOf(picture, node);
   if (!witness.known) return unknown(`no host status of ${node}: ${witness.reason}`);

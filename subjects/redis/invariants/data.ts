@@ -9,7 +9,10 @@ import type { RedisPicture, Server } from '../picture.js';
 
 type RedisInvariant = Invariant<RedisPicture>;
 
-/** Each replica follows its primary. While there is none that is the trouble, not the link. */
+/**
+ * Checks that each replica is following its primary. If there is no primary, that is reported as the problem instead of
+ * the broken link.
+ */
 export const replicates: RedisInvariant = {
   name: 'replicates',
   title: 'each replica follows its primary',
@@ -32,8 +35,8 @@ function replicaFinding(picture: RedisPicture, { name, set, info }: Server): Fin
 }
 
 /**
- * A replica that falls out of the stream again and again copies everything each time, and never gets there. The primary counts the
- * copies; the ticket is that of the replica where one stands out.
+ * Detects a replica that keeps dropping out of the replication stream and repeats full syncs without catching up. The
+ * primary counts the syncs. The violation targets the replica if a single one is affected.
  */
 export const syncsOnce: RedisInvariant = {
   name: 'syncs-once',
@@ -75,7 +78,9 @@ export const takesWrites: RedisInvariant = {
     }),
 };
 
-/** A cache evicts by design; one that does so since its memory was cut does not. */
+/**
+ * Checks for unintended evictions. A cache evicts by design, so its evictions count only after `maxmemory` was changed.
+ */
 export const keepsKeys: RedisInvariant = {
   name: 'keeps-keys',
   title: 'no keys are evicted that were to stay',

@@ -25,7 +25,9 @@ function answerOf(node: Server | Sentinel): Finding {
   return isLoading ? broken('medium', `${name} still loads its data`) : HOLDS;
 }
 
-/** Without a primary nobody can write. The ticket is that of the one that is gone, where there is one. */
+/**
+ * Checks that each replica set has a primary to accept writes. The violation targets the lost primary, if one is known.
+ */
 export const hasPrimary: RedisInvariant = {
   name: 'has-primary',
   title: 'somebody takes writes',
@@ -38,7 +40,7 @@ export const hasPrimary: RedisInvariant = {
     ),
 };
 
-/** Who was the primary and is silent now. */
+/** Returns the former primary that is no longer responding, if any. */
 const lostPrimaryOf = (picture: RedisPicture, set: Target): Target | null =>
   serversOf(picture, set).find((server) => isSilent(server) && lastInfo(server)?.role === 'primary')?.name ?? null;
 
@@ -47,7 +49,7 @@ function primaryFinding(picture: RedisPicture, set: Target): Finding {
   if (failover.kind === 'none') return HOLDS;
   const [first, ...others] = serversOf(picture, set);
   if (first && [first, ...others].every(({ reach }) => !reach.known)) return unknownWithout(first.reach);
-  // Who has never said anything may be anybody.
+  // A server that has never responded could have any role.
   const isUnsure = serversOf(picture, set).some(
     (server) => !lastInfo(server) || !(server.info.known || isSilent(server)),
   );
@@ -73,11 +75,11 @@ export const takesClients: RedisInvariant = {
     }),
 };
 
-/** It tells even us only that. */
+/** Checks whether a server has reached its client limit, in which case it rejects Medic's connection too. */
 const isFull = ({ reach }: Pick<Server, 'reach'>): boolean =>
   reach.known && reach.value.kind === 'refuses' && /max number of clients/i.test(reach.value.why);
 
-/** How quick it is depends on the way to it, so it is held against its own best. */
+/** Checks each server's latency against its own best, because latency depends on the network path. */
 export const answersQuick: RedisInvariant = {
   name: 'answers-quick',
   title: 'each server answers as quickly as ever',

@@ -5,7 +5,7 @@ import { failoverOf } from '../picture/failover.js';
 import { ageIn, limitsOf, primariesOf } from '../picture/look-up.js';
 import type { ClusterState, RedisPicture, Server } from '../picture.js';
 
-/** Of a Redis Cluster: keys in a slot without an owner can be neither read nor written. */
+/** Checks slot coverage in a Redis Cluster. Keys in a slot without an owner cannot be read or written. */
 export const slotsCovered: Invariant<RedisPicture> = {
   name: 'slots-covered',
   title: 'each slot of a cluster has an owner',
@@ -20,7 +20,7 @@ export const slotsCovered: Invariant<RedisPicture> = {
   },
 };
 
-/** The ticket is that of the server that is gone. */
+/** Returns the failed server that owns slots, which becomes the violation's target. */
 function lostOwner({ servers }: RedisPicture, { nodes }: ClusterState): Target | null {
   const lost = nodes.find(({ isFailing, slots }) => isFailing && slots > 0);
   return servers.find(({ address }) => address === lost?.address)?.name ?? null;

@@ -4,7 +4,7 @@ import { fieldsIn } from './info.js';
 
 const SLOTS = 16_384;
 
-/** What `CLUSTER INFO` and `CLUSTER NODES` say of the node at `from`, which may not know its own address. */
+/** Parses `CLUSTER INFO` and `CLUSTER NODES` from the node at `from`, which may not know its own address. */
 export function clusterIn(info: string, nodes: string, from: string): ClusterState {
   const fields = fieldsIn(info);
   const count = (name: string) => Number(fields.get(name) ?? 0);
@@ -15,7 +15,9 @@ export function clusterIn(info: string, nodes: string, from: string): ClusterSta
   };
 }
 
-/** `07c3 10.0.0.4:6379@16379,host master - 0 1426238317239 4 connected 0-5460 5462 [93-<-292f]` */
+/**
+ * Parses a line such as `07c3 10.0.0.4:6379@16379,host master - 0 1426238317239 4 connected 0-5460 5462 [93-<-292f]`.
+ */
 function nodeIn(line: string, from: string): ClusterNode {
   const [id = '', at = '', flags = '', primary = '-', , , , , ...slots] = line.split(' ');
   const marks = flags.split(',');
@@ -29,7 +31,7 @@ function nodeIn(line: string, from: string): ClusterNode {
   };
 }
 
-/** Those in brackets are on their way to or from another node. */
+/** Counts the slots in a range. Entries in brackets are migrating to or from another node and are not counted. */
 function sizeOf(range: string): number {
   const [, from, to] = /^(\d+)(?:-(\d+))?$/.exec(range.trim()) ?? [];
   return from === undefined ? 0 : Number(to ?? from) - Number(from) + 1;

@@ -6,25 +6,25 @@ import type { Reach, RedisPicture, Sentinel, Server } from '../picture.js';
 import type { NodeLook } from './node.js';
 import type { Copy } from './sets.js';
 
-/** A server or a Sentinel, as others are told of it. */
+/** The name, address and kind of a server or Sentinel. */
 export interface Named {
   readonly name: Target;
   readonly address: string;
   readonly kind: 'server' | 'sentinel';
 }
 
-/** All that was told in one look, each server once. */
+/** The combined results of one observation, with each server listed once. */
 export interface Found {
   readonly nodes: readonly FoundNode[];
-  /** Whoever is at an address; one that nobody knows is named by itself. */
+  /** Returns the name of the node at an address. An unknown node is named after its address. */
   readonly nameAt: (address: string) => Target;
-  /** The primary of a replica by the word of others; `null`: nobody calls it one. */
+  /** Returns a replica's primary as reported by other nodes, or `null` if none reports it as a replica. */
   readonly followedBy: (address: string) => string | null;
 }
 
 type FoundNode = Omit<NodeLook, 'kind'> &
   Named & {
-    /** Only others know of it, and none calls it down. */
+    /** True if the node is known only from other nodes, and none of them reports it as down. */
     readonly isStranger: boolean;
   };
 
@@ -34,8 +34,8 @@ export interface Naming {
 }
 
 /**
- * One server may have several addresses, like one that follows the primary: it is known by that which others name, as that one
- * stays with it.
+ * Merges the observations into distinct nodes. A server may have several addresses, such as a virtual address that
+ * follows the primary. It is identified by the address that other nodes report, because that one stays with it.
  */
 export function nodesIn(looks: readonly NodeLook[], { given, nameOf }: Naming): Found {
   const mentions = looks.flatMap(({ names }) => names);
@@ -60,7 +60,7 @@ export function nodesIn(looks: readonly NodeLook[], { given, nameOf }: Naming): 
   };
 }
 
-/** For {@link createSets}. */
+/** Builds the input for {@link createSets}. */
 export const copiesIn = ({ nodes, nameAt, followedBy }: Found): readonly Copy[] =>
   nodes
     .filter(({ kind }) => kind === 'server')
@@ -103,7 +103,10 @@ function sentinelOf(node: FoundNode, found: Composed): Sentinel {
   return { name, address, reach: reachOf(node, found), watched, witness: found.statusOf(name) };
 }
 
-/** Addresses that others tell may be of a network of their own: one that never answered here says nothing by its silence. */
+/**
+ * Returns a node's reachability. Addresses reported by other nodes may be on a private network, so no conclusion is
+ * drawn from one that has never responded to Medic.
+ */
 function reachOf({ address, reach, isStranger }: FoundNode, { at }: Composed): Reading<Reach> {
   const seen = { at, source: address };
   if (!isStranger || reach.kind !== 'silent') return known(reach, seen);

@@ -2,30 +2,32 @@ import { ErrorReply, RedisClient } from '@redis/client';
 import { responsiveNow, startTimeout, withTimeout } from '../../../src/host/responsive-clock.js';
 import { addressOf } from '../../../src/subject/address.js';
 
-/** How a server is talked to; absent parts: without. */
+/** Credentials and TLS settings for a connection. Omitted parts are not used. */
 export interface RedisAccess {
   readonly username?: string;
   readonly password?: string;
-  /** PEM texts; `{}`: TLS with the authorities of the system. */
+  /** PEM contents. `{}` enables TLS with the system's certificate authorities. */
   readonly tls?: { readonly ca?: string; readonly cert?: string; readonly key?: string; readonly servername?: string };
 }
 
 export type Reply =
   | { readonly kind: 'value'; readonly value: unknown; readonly ms: number }
-  /** It answers, and says no: `NOPERM User medic has no permissions to run the 'config|get' command`. */
+  /**
+   * The server replied with an error, such as `NOPERM User medic has no permissions to run the 'config|get' command`.
+   */
   | { readonly kind: 'error'; readonly text: string; readonly ms: number }
-  /** `sent`: it may have got the command all the same. */
+  /** There was no reply. If `sent` is true, the server may still have received the command. */
   | { readonly kind: 'silence'; readonly why: string; readonly sent: boolean };
 
-/** One server or Sentinel, on one connection that is made anew after it broke. */
+/** A single connection to a server or Sentinel, which reconnects after a failure. */
 export interface Connection {
-  /** Never throws. Questions that are asked together travel together. */
+  /** Sends a command. Concurrent commands are pipelined. Never throws. */
   ask(words: readonly string[], options?: AskOptions): Promise<Reply>;
   close(): void;
 }
 
 export interface AskOptions {
-  /** Absent: that of the connection. */
+  /** If omitted, the connection's timeout is used. */
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
 }
@@ -33,7 +35,10 @@ export interface AskOptions {
 export interface ConnectionOptions {
   /** `host:port` */
   readonly address: string;
-  /** Ways to talk to it, of which the first that it takes is used. Read at each new connection: passwords and certificates change. */
+  /**
+   * Returns the credentials to try. The first that the server accepts is used. Called for each new connection, because
+   * passwords and certificates rotate.
+   */
   readonly access: () => readonly RedisAccess[];
   readonly timeoutMs: number;
 }
@@ -42,7 +47,7 @@ export function connectionTo(options: ConnectionOptions): Connection {
   let opening: Promise<Client> | null = null;
   let client: Client | null = null;
 
-  /** Everybody who asks meanwhile waits for the same connection. */
+  /** Returns the open client. Concurrent callers share one connection attempt. */
   function opened(): Promise<Client> {
     if (client?.isReady) return Promise.resolve(client);
     opening ??= open(options)
@@ -77,7 +82,7 @@ export function connectionTo(options: ConnectionOptions): Connection {
         return { kind: 'value', value: await ready.sendCommand<unknown>(words, inTime), ms: ms() };
       } catch (error) {
         if (error instanceof ErrorReply) return { kind: 'error', text: error.message, ms: ms() };
-        // A server that is frozen would keep all later questions waiting behind this one.
+        // Drop the connection, because on a frozen server all later commands would queue behind this one.
         drop();
         return { kind: 'silence', why: signal?.aborted ? 'canceled' : whyOf(error, timeoutMs), sent };
       } finally {
@@ -94,7 +99,10 @@ type Client = ReturnType<typeof clientFor>;
 /** The library's `createClient` builds a new class for each address, which blocks the event loop for 50 ms or more. */
 const createClient = RedisClient.factory({ RESP: 2 });
 
-/** `name` and `CLIENT SETINFO` would need rights that a user who only reads has no use for. */
+/**
+ * Creates a client without `name` or `CLIENT SETINFO`, which need permissions that a read-only user does not otherwise
+ * need.
+ */
 function clientFor(address: string, { tls, ...credentials }: RedisAccess, signal: AbortSignal) {
   const { host, port } = addressOf(address);
   return createClient({
@@ -115,7 +123,7 @@ function clientFor(address: string, { tls, ...credentials }: RedisAccess, signal
   });
 }
 
-/** A Sentinel often has another login than the servers, or none. */
+/** Tries each login in turn, because a Sentinel often has a different login from the servers, or none. */
 async function open(options: ConnectionOptions): Promise<Client> {
   const [first = {}, ...others] = options.access();
   let refusal: unknown;
@@ -132,7 +140,7 @@ async function open(options: ConnectionOptions): Promise<Client> {
 function openAs({ address, timeoutMs }: ConnectionOptions, access: RedisAccess): Promise<Client> {
   return withTimeout(timeoutMs, async (timeout) => {
     const client = clientFor(address, access, timeout);
-    // Whoever asks hears of it.
+    // Errors reach the caller through its own request.
     client.on('error', () => {});
     await client.connect().catch((error: unknown) => {
       throw timeout.aborted ? timeout.reason : error;

@@ -5,12 +5,15 @@ import type { RedisPicture } from '../picture.js';
 import type { Connection } from './connection.js';
 
 export interface DoorOptions {
-  /** What was seen last; `null`: nothing yet. */
+  /** Returns the latest cluster state, or `null` if there is none yet. */
   readonly picture: () => RedisPicture | null;
   readonly connectionAt: (address: string) => Connection | undefined;
 }
 
-/** Carries out the commands of looks and steps on the server that they name, or on any that answers. Never throws. */
+/**
+ * Creates a client that runs query and repair commands on the named server, or on any responding server if none is
+ * named. The client never throws.
+ */
 export function createDoor({ picture, connectionAt }: DoorOptions) {
   return async ({ api, node, path }: HttpCall, signal?: AbortSignal): Promise<HttpAnswer> => {
     if (api !== 'redis') return nobody(`there is no API ${api}; there is redis`);

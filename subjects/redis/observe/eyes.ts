@@ -14,28 +14,30 @@ import { createRoster } from './roster.js';
 import { createSets } from './sets.js';
 
 export interface RedisEyesOptions {
-  /** `host:port` of servers or Sentinels: some are enough, the others are found through them. */
+  /** The `host:port` of some servers or Sentinels. The rest are discovered through them. */
   readonly addresses: readonly string[];
-  /** Ways to talk to one; the first that it takes is used. Absent: without a password, without TLS. */
+  /** Returns the credentials to try. The first that a node accepts is used. If omitted, no password or TLS is used. */
   readonly access?: () => readonly RedisAccess[];
-  /** Absent: each is named by its address. */
+  /** If omitted, each node is named after its address. */
   readonly nameOf?: (address: string) => Target;
   readonly profile: ProfileName;
-  /** The word of the hosts on their processes. */
+  /** Queries the hosts for the status of the nodes' processes. */
   readonly askHosts: (nodes: readonly Named[], tier: Tier, signal?: AbortSignal) => Promise<StatusOf>;
-  /** What runs them; see `RedisPicture.units`. Absent: `labctl` does. */
+  /** Returns the services that run the nodes. See `RedisPicture.units`. If omitted, `labctl` runs them. */
   readonly unitsOf?: (nodes: readonly Named[]) => readonly Service[];
-  /** What was known when Medic ended. */
+  /** Node data saved by Medic's previous run. */
   readonly kept?: readonly Kept[];
-  /** Hears of what is worth keeping, when it changes. */
+  /** Called with the node data to save whenever it changes. */
   readonly keep?: (kept: readonly Kept[]) => Promise<void>;
-  /** Epoch ms. */
+  /** Returns milliseconds since the epoch. */
   readonly clock: () => number;
-  /** How busy this machine is; closed with the eyes. Absent: measured. */
+  /** Tracks how busy this machine is, and is closed with the observer. If omitted, a new measurement is started. */
   readonly slowdown?: SlowdownWatch;
 }
 
-/** Looks at a Redis. It remembers counters, settings and who was there, and should therefore live as long as its process. */
+/**
+ * Creates a Redis observer. It remembers counters, settings and known nodes, so it should live as long as the process.
+ */
 export function createRedisEyes(options: RedisEyesOptions): SubjectEyes<RedisPicture> {
   const { addresses: given, access = () => [{}], nameOf = (address: string) => address } = options;
   const { profile, clock, askHosts, unitsOf, kept = [], slowdown = startSlowdownWatch() } = options;
@@ -77,7 +79,7 @@ export function createRedisEyes(options: RedisEyesOptions): SubjectEyes<RedisPic
   };
 }
 
-/** Counters change with each look, and are not worth a write. */
+/** Saves node data when it changes. Counters change on every observation, so they do not trigger a write. */
 function createMemory(keep: RedisEyesOptions['keep']): (looks: readonly NodeLook[]) => Promise<void> {
   let written = '';
   return async (looks) => {

@@ -1,19 +1,19 @@
 import { addressText, reachedAt } from '../../../src/subject/address.js';
 import { type Counts, type PrimaryLink, REFUSALS, type ReplicaLink, type ServerInfo } from '../picture.js';
 
-/** The fields of `INFO`, whatever section they stand in. */
+/** The fields of `INFO` from all sections. */
 export type Fields = ReadonlyMap<string, string>;
 
 export const fieldsIn = (text: string): Fields =>
   new Map([...text.matchAll(/^([^#:\r\n][^:\r\n]*):(.*?)\r?$/gm)].map(([, name = '', value = '']) => [name, value]));
 
-/** Valkey 9 has another name for it. */
+/** Returns the server mode. Valkey 9 uses a different field name. */
 export const modeOf = (info: Fields): string => info.get('redis_mode') ?? info.get('server_mode') ?? 'standalone';
 
 /**
- * Versions differ in what they tell: what is missing counts as nothing.
+ * Parses a server's `INFO` fields. Versions report different fields, and a missing one counts as zero or empty.
  *
- * @param from - the address that told it: to others it may be known as loopback
+ * @param from - The address that was queried. Used to resolve peers that the server reports as loopback.
  */
 export function serverInfoIn(info: Fields, from: string): ServerInfo {
   const valkey = info.get('valkey_version');
@@ -50,11 +50,11 @@ export function serverInfoIn(info: Fields, from: string): ServerInfo {
 
 const numberIn = (info: Fields, name: string): number => Number(info.get(name) ?? 0) || 0;
 
-/** `db0:keys=12,expires=3,avg_ttl=0` */
+/** Sums a count over lines such as `db0:keys=12,expires=3,avg_ttl=0`. */
 const keysIn = (info: Fields, which: 'keys' | 'expires'): number =>
   [...info].reduce((sum, [name, value]) => sum + (/^db\d+$/.test(name) ? Number(partsIn(value).get(which)) : 0), 0);
 
-/** `a=1,b=2` */
+/** Parses a value such as `a=1,b=2`. */
 const partsIn = (value: string): ReadonlyMap<string, string> =>
   new Map(value.split(',').map((part) => [part.slice(0, part.indexOf('=')), part.slice(part.indexOf('=') + 1)]));
 
@@ -70,7 +70,7 @@ function primaryIn(info: Fields, from: string): PrimaryLink {
   };
 }
 
-/** `slave0:ip=10.0.0.2,port=6379,state=online,offset=14,lag=0` */
+/** Parses lines such as `slave0:ip=10.0.0.2,port=6379,state=online,offset=14,lag=0`. */
 function replicasIn(info: Fields, from: string): ReplicaLink[] {
   const offset = numberIn(info, 'master_repl_offset');
   return [...info].flatMap(([name, value]) => {
@@ -87,7 +87,7 @@ function replicasIn(info: Fields, from: string): ReplicaLink[] {
   });
 }
 
-/** `errorstat_OOM:count=3`, from version 6.2 on. */
+/** Parses the counters. Error counts such as `errorstat_OOM:count=3` are available from version 6.2. */
 function countsIn(info: Fields): Counts {
   const refused = REFUSALS.map((word) => [
     word,

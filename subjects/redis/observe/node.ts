@@ -9,28 +9,28 @@ import { createRises, type RiseTimes } from './rises.js';
 import { isDown, type Mention, mentionsIn, type WatchedAt, watchedIn } from './sentinels.js';
 import { watchSettings } from './settings-watch.js';
 
-/** What one address says, and what is remembered of it. */
+/** The current and remembered data for one address. */
 export interface NodeLook {
   readonly address: string;
-  /** `null`: it has never said. */
+  /** `null` if the node has never reported its kind. */
   readonly kind: 'server' | 'sentinel' | null;
   readonly reach: Reach;
   readonly info: Reading<ServerInfo>;
   readonly before: ServerInfo | null;
-  /** Streams of changes that its data comes from. */
+  /** IDs of the replication streams that its data comes from. */
   readonly streams: readonly string[];
   readonly lately: Lately | null;
   readonly settings: Reading<Settings>;
   readonly changes: readonly SettingChange[];
-  /** Of a Sentinel. */
+  /** The primaries that the node monitors, if it is a Sentinel. */
   readonly watched: Reading<readonly WatchedAt[]>;
-  /** Of a node of a cluster. */
+  /** The Redis Cluster state, if the node is a cluster member. */
   readonly cluster: Reading<ClusterState> | null;
-  /** Others that it names. */
+  /** Other nodes that this node reports. */
   readonly names: readonly Mention[];
 }
 
-/** What is kept of a node from one start of Medic to the next. */
+/** Node data that persists across Medic restarts. */
 export interface Kept {
   readonly address: string;
   readonly kind: NodeLook['kind'];
@@ -47,11 +47,11 @@ export interface NodeOptions {
   readonly kept: Kept;
   readonly connection: Connection;
   readonly times: RiseTimes;
-  /** Epoch ms. */
+  /** Returns milliseconds since the epoch. */
   readonly clock: () => number;
 }
 
-/** One address that is asked again and again. */
+/** Creates a poller for one address. */
 export function watchNode({ kept, connection, times, clock }: NodeOptions): Node {
   const { address } = kept;
   const risesOf = createRises(times);
@@ -154,7 +154,10 @@ const whyOf = (reply: Reply): string | null =>
 
 const NO_STREAM = /^0*$/;
 
-/** A replica has that of its primary, and a new primary also the one that it followed before. */
+/**
+ * Returns a server's replication IDs. A replica has its primary's ID, and a newly promoted primary also has the one
+ * that it followed before.
+ */
 const streamsIn = (fields: Fields): readonly string[] =>
   ['master_replid', 'master_replid2'].flatMap((name) => {
     const stream = fields.get(name) ?? '';

@@ -1,7 +1,10 @@
 import type { Counts, Lately } from '../picture.js';
 import { REFUSALS } from '../picture.js';
 
-/** Within these times rises count; a full resynchronisation takes its time, so an endless row of them shows late. */
+/**
+ * Time windows over which counter increases are measured. Full syncs need a longer window, because each takes a while
+ * and a loop is slow to show.
+ */
 export interface RiseTimes {
   readonly countsMs: number;
   readonly syncsMs: number;
@@ -12,7 +15,7 @@ interface Sample {
   readonly counts: Counts;
 }
 
-/** By how much the counters of one server rose. They begin anew with its process. */
+/** Tracks how much one server's counters have increased. The counters reset when its process restarts. */
 export function createRises({ countsMs, syncsMs }: RiseTimes) {
   let samples: readonly Sample[] = [];
   let process = '';

@@ -3,27 +3,27 @@ import type { Tier } from '../../../src/subject/protocol.js';
 import type { Kept, Node, NodeLook } from './node.js';
 
 export interface RosterOptions {
-  /** Those that medic.yaml names are never forgotten. */
+  /** Addresses from medic.yaml, which are never forgotten. */
   readonly given: readonly string[];
   readonly kept: readonly Kept[];
   readonly watch: (kept: Kept) => Node;
-  /** Epoch ms. */
+  /** Returns milliseconds since the epoch. */
   readonly clock: () => number;
 }
 
-/** Who is there: the addresses that were given, and all that they name. */
+/** The known nodes, which are the configured addresses and every node that they report. */
 export interface Roster {
-  /** Asks everybody, at the first time and later also whoever is new. */
+  /** Queries all known nodes, and then any nodes that are newly discovered. */
   look(tier: Tier, signal?: AbortSignal): Promise<readonly NodeLook[]>;
   node(address: string): Node | undefined;
   close(): void;
 }
 
-/** Sentinels name servers, which name others. */
+/** Maximum number of discovery rounds. Sentinels report servers, which report further servers. */
 const ROUNDS = 4;
-/** More are no Redis that one looks at each few seconds. */
+/** Maximum number of nodes. A larger deployment cannot be polled every few seconds. */
 const MOST_NODES = 1_000;
-/** A server that is silent for so long and that nobody names was taken away. */
+/** A server is considered decommissioned once it has been unresponsive for this long and no node reports it. */
 const FORGOTTEN_AFTER_MS = 24 * 3_600_000;
 
 export function createRoster({ given, kept, watch, clock }: RosterOptions): Roster {

@@ -2,10 +2,10 @@ import { addressText, reachedAt } from '../../../src/subject/address.js';
 import type { Watched } from '../picture.js';
 import { manyPairsIn } from './replies.js';
 
-/** What a Sentinel says of one primary, with its address in place of a name. */
+/** A Sentinel's view of one primary, identified by address instead of name. */
 export type WatchedAt = Omit<Watched, 'set' | 'primary'> & { readonly address: string };
 
-/** `SENTINEL MASTERS`, told by the Sentinel at `from`. */
+/** Parses the `SENTINEL MASTERS` reply from the Sentinel at `from`. */
 export const watchedIn = (reply: unknown, from: string): readonly WatchedAt[] =>
   manyPairsIn(reply).map((told) => {
     const count = (name: string) => Number(told.get(name) ?? 0);
@@ -21,16 +21,19 @@ export const watchedIn = (reply: unknown, from: string): readonly WatchedAt[] =>
     };
   });
 
-/** Somebody that others name. */
+/** A node that another node reports. */
 export interface Mention {
   readonly address: string;
-  /** By their word. */
+  /** Whether the reporting node considers it down. */
   readonly isDown: boolean;
-  /** The address of whom it follows. Absent: they do not tell, or nobody. */
+  /** Address of the node's primary. Omitted if it has none or that is not reported. */
   readonly follows?: string;
 }
 
-/** `SENTINEL REPLICAS NAME`, `SENTINEL SENTINELS NAME`. `follows`: of replicas, the address of their primary. */
+/**
+ * Parses a reply to `SENTINEL REPLICAS NAME` or `SENTINEL SENTINELS NAME`. For replicas, `follows` is the address of
+ * their primary.
+ */
 export const mentionsIn = (
   reply: unknown,
   { from, follows }: { readonly from: string; readonly follows?: string },

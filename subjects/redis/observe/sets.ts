@@ -2,21 +2,21 @@ import type { Target } from '../../../src/domain/ids.js';
 
 export interface Copy {
   readonly name: Target;
-  /** Streams of changes that its data comes from; empty: it is silent. */
+  /** IDs of the replication streams that its data comes from. Empty if the server is not responding. */
   readonly streams: readonly string[];
-  /** Whom it follows. */
+  /** The primary that the server replicates from. */
   readonly primary: Target | null;
 }
 
 /**
- * Which servers hold the same data. Each set is named for the first that was known as its primary, and goes on to be when another
- * one takes over; who is silent stays where it was.
+ * Groups the servers that hold the same data into replica sets. Each set is named after its first known primary and
+ * keeps that name after a failover. An unresponsive server stays in its set.
  */
 export function createSets(): (copies: readonly Copy[]) => ReadonlyMap<Target, Target> {
   const ofStream = new Map<string, Target>();
   const ofServer = new Map<Target, Target>();
   return (copies) => {
-    // A replica that has no data yet is known by whom it follows.
+    // A replica that has no data yet is assigned by its primary.
     for (const { name, streams, primary } of [...copies].sort(primariesFirst)) {
       const known = streams.map((stream) => ofStream.get(stream)).find((set) => set !== undefined);
       const set = (primary && ofServer.get(primary)) ?? known ?? ofServer.get(name) ?? primary ?? name;

@@ -5,17 +5,21 @@ import { SETTINGS, type SettingChange, type Settings } from '../picture.js';
 import type { Connection, Reply } from './connection.js';
 import { pairsIn } from './replies.js';
 
-/** Between two readings for samples: only people change settings. */
+/** Interval between reads during routine sampling. Settings change only when a person changes them. */
 const EVERY_MS = 60_000;
 
 export interface SettingsWatch {
-  /** `isDue`: whatever the time is. */
+  /** Reads the settings if the interval has passed. `isDue` forces a read. */
   read(connection: Connection, now: { readonly atMs: number; readonly isDue: boolean }): Promise<void>;
   settings(): Reading<Settings>;
   changes(): readonly SettingChange[];
 }
 
-/** Reads the settings of one server by name: a pattern would show its passwords. `first`: as they were known before. */
+/**
+ * Tracks one server's settings. They are read by name, because a pattern would reveal passwords.
+ *
+ * @param first - The previously known settings.
+ */
 export function watchSettings(first: Settings | null, startMs: number): SettingsWatch {
   const source = 'CONFIG GET';
   let current: Reading<Settings> = first
@@ -55,7 +59,10 @@ interface Step {
   readonly at: Instant;
 }
 
-/** Of each setting the value from before its first change; what was put back did not change. */
+/**
+ * Lists the changed settings, each with its value from before the first change. A setting that was reverted is not
+ * listed.
+ */
 function changesOf(known: readonly SettingChange[], { was, now, at }: Step): readonly SettingChange[] {
   return SETTINGS.flatMap((name): SettingChange[] => {
     const old = known.find((change) => change.name === name);

@@ -11,10 +11,13 @@ import { lookAt, sizeWords } from './look-at.js';
 import { rightsFinding } from './rights.js';
 import { sentinelsFinding } from './unknown-sentinels.js';
 
-/** What Medic was held against. Others may well do. */
+/** Versions that Medic was tested with. Others may work too. */
 const KNOWN: Readonly<Record<string, RegExp>> = { redis: /^(6\.2|7\.|8\.)/, valkey: /^[789]\./ };
 
-/** One Redis: who answers, whether it tells all that is needed, and what would lose data or sleep. */
+/**
+ * Checks which nodes of a Redis respond, whether Medic can read everything it needs, and whether the setup risks data
+ * loss or needless pages.
+ */
 export async function examine(settings: RedisSettings, deps: MeetDeps): Promise<readonly Finding[]> {
   const { name, redis } = settings;
   const access = await readAccess(redis, deps.env).catch((error: unknown) => wordsOf(error));
@@ -46,7 +49,10 @@ function versionsFinding(name: string, { servers }: RedisPicture): Finding {
   return ok(`${name} versions`, isKnown ? versions : `${versions}, which was not tried`);
 }
 
-/** Of a server that answers, a primary if there is one: the others have mostly the same users. */
+/**
+ * Runs the checks that need a connection on one responding server, preferably a primary. The other servers usually have
+ * the same users.
+ */
 async function askedFindings(
   name: string,
   { servers, sentinels }: RedisPicture,
@@ -67,7 +73,10 @@ async function askedFindings(
   }
 }
 
-/** A primary that a service manager starts again at once can come back empty, and its replicas follow it. */
+/**
+ * Warns about primaries without persistence. If a service manager restarts one immediately, it comes back empty and its
+ * replicas discard their data.
+ */
 function dataFindings(name: string, picture: RedisPicture): readonly Finding[] {
   const isRisk = (server: Server) => lastInfo(server)?.role === 'primary' && returnOf(server) === 'nothing';
   return setsIn(picture).flatMap((set) => {

@@ -9,7 +9,11 @@ import { lastInfo, setsIn } from '../picture/look-up.js';
 import type { RedisPicture } from '../picture.js';
 import type { RedisSettings } from '../settings.js';
 
-/** One look at who is there. Throws `MEDIC_SECRET_MISSING`, `MEDIC_TLS_UNUSABLE`. */
+/**
+ * Observes the Redis once to discover its nodes.
+ *
+ * @throws `MEDIC_SECRET_MISSING` or `MEDIC_TLS_UNUSABLE`.
+ */
 export async function lookAt(
   { redis, hosts }: Pick<RedisSettings, 'redis' | 'hosts'>,
   { env, now }: MeetDeps,
@@ -37,7 +41,7 @@ const whyNot = ({ servers, sentinels }: RedisPicture): string =>
     })
     .join('; ');
 
-/** `redis 7.4.7, 2 servers, 3 Sentinels` */
+/** Describes a deployment, for example `redis 7.4.7, 2 servers, 3 Sentinels`. */
 export function sizeWords(picture: RedisPicture): string {
   const { servers, sentinels, cluster } = picture;
   const versions = servers

@@ -1,7 +1,9 @@
 import { type Finding, fix, ok } from '../../../src/domain/finding.js';
 import type { Connection, Reply } from '../observe/connection.js';
 
-/** What Medic asks of a server, by the name of the right for it, and what is missing without it. */
+/**
+ * The commands that Medic runs on a server, each with its ACL permission and the information that is lost without it.
+ */
 const ASKED: readonly { readonly right: string; readonly words: readonly string[]; readonly for: string }[] = [
   { right: 'ping', words: ['PING'], for: 'whether it answers' },
   { right: 'info', words: ['INFO'], for: 'nearly everything' },
@@ -17,12 +19,15 @@ const ASKED: readonly { readonly right: string; readonly words: readonly string[
   { right: 'cluster|nodes', words: ['CLUSTER', 'NODES'], for: 'the nodes of a cluster' },
 ];
 
-/** For repairs that a person or policy allowed. */
+/** The permission needed for approved or pre-approved repairs. */
 const TO_ACT = '+config|set';
 
 const NEEDED = ASKED.map(({ right }) => `+${right}`).join(' ');
 
-/** Whether the login may ask what Medic asks, with the very line that lets it. */
+/**
+ * Checks whether the login may run Medic's queries. If not, the finding includes the exact ACL command that grants
+ * them.
+ */
 export async function rightsFinding(check: string, server: string, connection: Connection): Promise<Finding> {
   const replies = await Promise.all(
     ASKED.map(async (asked) => ({ ...asked, reply: await connection.ask(asked.words) })),
@@ -55,10 +60,10 @@ export async function rightsFinding(check: string, server: string, connection: C
 
 const isRefused = (reply: Reply, why: RegExp): boolean => reply.kind === 'error' && why.test(reply.text);
 
-/** `CLIENT INFO` needs no more than `CLIENT LIST`; `null`: it does not tell. */
+/** Returns the connection's user name, or `null` if the server does not reveal it. */
 async function userOf(connection: Connection): Promise<string | null> {
   const whoami = await connection.ask(['ACL', 'WHOAMI']);
   if (whoami.kind === 'value') return String(whoami.value);
-  // The refusal itself names the user, from version 7 on.
+  // From version 7, the error message itself names the user.
   return whoami.kind === 'error' ? (/\bUser (\S+) has no permissions/.exec(whoami.text)?.[1] ?? null) : null;
 }

@@ -5,14 +5,18 @@ import type { HostSketch, Sketch } from '../../../src/subject/onboarding.js';
 import { lastInfo } from '../picture/look-up.js';
 import type { RedisPicture } from '../picture.js';
 
-/** `given`: as the command line names it, which works for certain. */
+/**
+ * Drafts the medic.yaml entry for a Redis.
+ *
+ * @param given - The settings from the command line, which are known to work.
+ */
 export function sketchOf(
   picture: RedisPicture,
   given: { readonly endpoints: readonly string[] } & Record<string, unknown>,
 ): Sketch {
   const { servers, sentinels } = picture;
   const { endpoints, password, ...rest } = given;
-  // A failover is waited out only where a Sentinel tells of it.
+  // Include the Sentinels, because Medic waits for a failover only if a Sentinel reports it.
   const all = [...new Set([...endpoints, ...sentinels.map(({ address }) => `redis://${address}`)])];
   return {
     from: `the Redis at ${all[0]}`,
@@ -39,7 +43,7 @@ const linesOf = (settings: object): readonly string[] =>
     .split('\n')
     .map((line) => `  ${line}`);
 
-/** Units as Debian calls them. */
+/** Drafts the host entries, using Debian's unit names. */
 function hostsOf({ servers, sentinels }: RedisPicture): HostSketch[] {
   const units = [
     ...servers.map((server) => ({

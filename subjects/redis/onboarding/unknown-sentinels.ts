@@ -2,10 +2,13 @@ import { type Finding, fix } from '../../../src/domain/finding.js';
 import { addressOf, addressText } from '../../../src/subject/address.js';
 import type { Connection } from '../observe/connection.js';
 
-/** Sentinels tell a server their name and not where they listen; mostly it is here. */
+/** The default Sentinel port. Sentinels give a server their name but not their listening port. */
 const USUAL_PORT = '26379';
 
-/** Sentinels that watch a server while medic.yaml names none: their failover could not be waited out. */
+/**
+ * Reports Sentinels that monitor a server although medic.yaml names none. Medic would not know to wait for their
+ * failover.
+ */
 export async function sentinelsFinding(check: string, connection: Connection): Promise<readonly Finding[]> {
   const reply = await connection.ask(['CLIENT', 'LIST', 'TYPE', 'normal']);
   if (reply.kind !== 'value') return [];

@@ -7,9 +7,9 @@ type Env = Readonly<Record<string, string | undefined>>;
 type Login = Pick<RedisSettings['redis'], 'username' | 'password'>;
 
 /**
- * The ways to talk to a server of this Redis, and to a Sentinel, which often has no password.
+ * Reads the credentials for this Redis's servers and for its Sentinels, which often have no password.
  *
- * @throws MedicError `MEDIC_SECRET_MISSING`, `MEDIC_TLS_UNUSABLE`, which name the place
+ * @throws MedicError `MEDIC_SECRET_MISSING` or `MEDIC_TLS_UNUSABLE`, naming the location of the problem.
  */
 export async function readAccess(redis: RedisSettings['redis'], env: Env): Promise<readonly RedisAccess[]> {
   const { tls, sentinel = {} } = redis;

@@ -4,7 +4,7 @@ import type { HostSettings } from '../../../src/subject/settings.js';
 import type { Kept } from '../observe/node.js';
 import type { RedisPicture } from '../picture.js';
 
-/** `cache-1:6379` for a host that medic.yaml names, else its address. */
+/** Names a node after its host in medic.yaml, such as `cache-1:6379`, or otherwise by its address. */
 export const namesBy =
   (hosts: readonly HostSettings[]) =>
   (address: string): Target => {
@@ -13,17 +13,17 @@ export const namesBy =
     return addressText({ host: found?.name ?? host, port });
   };
 
-/** What was remembered of the servers. */
+/** Returns the stored data about the servers. */
 export const keptIn = (memory: unknown): readonly Kept[] => (Array.isArray(memory) ? (memory as Kept[]) : []);
 
-/** Where servers and Sentinels are reached. */
+/** Lists the addresses of the servers and Sentinels. */
 export const addressesIn = ({ servers, sentinels }: RedisPicture): readonly string[] =>
   [...servers, ...sentinels].map(({ address }) => address);
 
 export const endpointsOf = (addresses: readonly string[]): Readonly<Record<string, string>> =>
   Object.fromEntries(addresses.map((address) => [address, 'redis']));
 
-/** By its address, or by its host where only one server is there. */
+/** Finds a node by its address, or by its host if that host has only one node. */
 export function nodeAt({ servers, sentinels }: RedisPicture, address: string): Target | null {
   const all = [...servers, ...sentinels];
   const exact = all.find((node) => node.address === address || node.name === address);

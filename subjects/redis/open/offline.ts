@@ -4,7 +4,7 @@ import type { RedisSettings } from '../settings.js';
 import { endpointsOf, keptIn, namesBy } from './names.js';
 import { unitsOf } from './units-of.js';
 
-/** By what commands about a Redis are classified, with the servers that were found before. */
+/** Builds the command classifiers for a Redis from the servers that were discovered earlier. */
 export async function rulesOffline({ name, redis, hosts }: RedisSettings, memory: Memory): Promise<SubjectRules> {
   const kept = keptIn(await memory.read());
   const nameOf = namesBy(hosts);

@@ -4,7 +4,7 @@ import type { RedisPicture } from '../picture.js';
 import { REDIS } from '../subject.js';
 import { addressesIn, endpointsOf } from './names.js';
 
-/** A Redis of which one picture is left. */
+/** Opens a Redis subject backed by a single recorded cluster state. */
 export function openRecorded(picture: RedisPicture): OpenSubject<RedisPicture> {
   const { units } = picture;
   const silent = { status: null, body: '', failure: 'nothing is asked in a what-if', node: null };

@@ -11,10 +11,13 @@ import { readAccess } from './access.js';
 import { addressesIn, endpointsOf, keptIn, namesBy, nodeAt } from './names.js';
 import { unitsOf } from './units-of.js';
 
-/** A login by ssh takes its time. */
+/** Timeout for a host query, which has to allow for an SSH login. */
 const LOGIN_MS = 8_000;
 
-/** A Redis that Medic did not make: looked at by its own commands, and on those hosts to which medic.yaml gives a way. */
+/**
+ * Opens a Redis that Medic did not create. It is observed through Redis commands, and on any hosts to which medic.yaml
+ * gives access.
+ */
 export async function openRedis(settings: RedisSettings, deps: OpenDeps): Promise<OpenSubject<RedisPicture>> {
   const { name, redis, hosts: known } = settings;
   const { hosts, now, memory, profile, warn, env } = deps;
@@ -50,5 +53,8 @@ export async function openRedis(settings: RedisSettings, deps: OpenDeps): Promis
   };
 }
 
-/** A login in each sample would fill their logs, and nothing that files a ticket needs their word. */
+/**
+ * Hosts are not queried in routine samples. A login per sample would flood their logs, and no check that opens a ticket
+ * needs them.
+ */
 const ONLY_FOR_TICKETS = `${NOT_AVAILABLE}hosts are asked for tickets only`;

@@ -5,8 +5,8 @@ import { serviceOf } from '../../shared/processes/service-of.js';
 import type { Named } from '../observe/compose.js';
 
 /**
- * The units that run servers and Sentinels, on hosts with a way to them. Of several on one host each is known by its port in the
- * name of its unit, as in `redis-server@6380`; a Sentinel by what its unit is called.
+ * Maps servers and Sentinels to their units on hosts that Medic can access. If a host has several, each is matched by
+ * the port in its unit name, as in `redis-server@6380`. A Sentinel's unit has "sentinel" in its name.
  */
 export const unitsOf = (nodes: readonly Named[], hosts: readonly HostSettings[]): readonly Service[] =>
   hosts

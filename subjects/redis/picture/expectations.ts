@@ -2,7 +2,7 @@ import type { Expectation } from '../../../src/domain/diagnosis/expectation.js';
 import { statusWords } from '../../shared/processes/status.js';
 import type { RedisPicture } from '../picture.js';
 
-/** The host says that somebody asked for the end of the process. */
+/** Lists planned stops, which are processes that their host reports as stopped by request. */
 export const expectationsOf = ({ servers, sentinels }: RedisPicture): readonly Expectation[] =>
   [...servers, ...sentinels].flatMap(({ name, witness }) =>
     witness.known && witness.value.state === 'exited' && witness.value.stoppedByRequest

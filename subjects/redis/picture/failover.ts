@@ -2,18 +2,21 @@ import type { Target } from '../../../src/domain/ids.js';
 import type { RedisPicture, Server } from '../picture.js';
 import { ageIn, lastInfo, limitsOf, primariesOf, serversOf, watchedAs } from './look-up.js';
 
-/** What becomes of a set whose primary is gone. */
+/** The failover status of a replica set. */
 export type Failover =
-  /** There is a primary. */
+  /** The set has a primary. */
   | { readonly kind: 'none' }
-  /** Somebody else sees to it, and has time left for that. */
+  /** An automatic failover is expected and still has time to complete. */
   | { readonly kind: 'awaited'; readonly why: string }
-  /** It had its time. */
+  /** The automatic failover did not complete in time. */
   | { readonly kind: 'overdue'; readonly why: string }
-  /** Nobody does that here. */
+  /** There is no automatic failover for this set. */
   | { readonly kind: 'by-hand'; readonly why: string };
 
-/** A failover by Sentinel, or by the nodes of a cluster, is waited out: whoever acts meanwhile works against it. */
+/**
+ * Returns a set's failover status. Medic waits for a Sentinel or Redis Cluster failover, because acting in the meantime
+ * would interfere with it.
+ */
 export function failoverOf(picture: RedisPicture, set: Target): Failover {
   if (primariesOf(picture, set).length > 0) return { kind: 'none' };
   const servers = serversOf(picture, set);
@@ -35,7 +38,10 @@ export function failoverOf(picture: RedisPicture, set: Target): Failover {
 const silenceOf = (picture: RedisPicture, { reach }: Server): number =>
   reach.known && reach.value.kind === 'silent' ? ageIn(picture, reach.value.since) : 0;
 
-/** A replica that holds all that its primary had when it was last heard of, as far as that can be told. */
+/**
+ * Returns the usable replica with the highest replication offset, which is the most likely to have all of its primary's
+ * data.
+ */
 export function bestReplica(picture: RedisPicture, set: Target): Server | null {
   const able = serversOf(picture, set).filter(
     ({ info }) =>

@@ -4,7 +4,10 @@ import type { RedisPicture } from '../picture.js';
 import { changeOf, serverIn } from './changes.js';
 import { lastInfo, serverNamed, witnessOf } from './look-up.js';
 
-/** Who a server is: its role, and its process by the word of the host, or else by the id that it gave itself. */
+/**
+ * Identifies a server by its role and its process. The process is identified by the host's status, or otherwise by the
+ * server's run ID.
+ */
 export function identityOf(picture: RedisPicture, target: Target): readonly BasisFact[] {
   const name = serverIn(target);
   const server = serverNamed(picture, name);

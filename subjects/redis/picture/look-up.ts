@@ -9,11 +9,11 @@ export const limitsOf = ({ profile }: RedisPicture): RedisLimits => PROFILES[pro
 export const serverNamed = ({ servers }: RedisPicture, name: Target): Server | null =>
   servers.find((server) => server.name === name) ?? null;
 
-/** A server or a Sentinel. */
+/** Finds a server or Sentinel by name. */
 export const nodeNamed = ({ servers, sentinels }: RedisPicture, name: Target): Server | Sentinel | null =>
   [...servers, ...sentinels].find((node) => node.name === name) ?? null;
 
-/** The host's word on the process of a server or a Sentinel. */
+/** Returns the process status of a server or Sentinel, as reported by its host. */
 export const witnessOf = (picture: RedisPicture, name: Target): Reading<ProcessStatus> =>
   nodeNamed(picture, name)?.witness ?? notInPicture(picture, name);
 
@@ -23,26 +23,26 @@ const notInPicture = ({ at }: RedisPicture, name: Target): Gap =>
 export const doesAnswer = ({ reach }: { readonly reach: Reading<Reach> }): boolean =>
   reach.known && reach.value.kind === 'answers';
 
-/** Nobody is there; one that refuses us is. */
+/** Checks whether a node gives no response at all. A node that rejects Medic counts as responding. */
 export const isSilent = ({ reach }: { readonly reach: Reading<Reach> }): boolean =>
   reach.known && reach.value.kind === 'silent';
 
-/** What it says, or said last. */
+/** Returns the server's current `INFO`, or the last one that it reported. */
 export const lastInfo = ({ info, before }: Server): ServerInfo | null => (info.known ? info.value : before);
 
-/** The names of all sets, each once. */
+/** Lists the distinct replica set names. */
 export const setsIn = ({ servers }: RedisPicture): readonly Target[] => [...new Set(servers.map(({ set }) => set))];
 
 export const serversOf = ({ servers }: RedisPicture, set: Target): readonly Server[] =>
   servers.filter((server) => server.set === set);
 
-/** Those that take writes now. */
+/** Lists the servers of a set that are currently primaries. */
 export const primariesOf = (picture: RedisPicture, set: Target): readonly Server[] =>
   serversOf(picture, set).filter(({ info }) => info.known && info.value.role === 'primary');
 
-/** How the Sentinels see a set; empty: none watches it. */
+/** Returns the Sentinels' views of a set. The list is empty if no Sentinel monitors it. */
 export const watchedAs = ({ sentinels }: RedisPicture, set: Target): readonly Watched[] =>
   sentinels.flatMap(({ watched }) => (watched.known ? watched.value.filter((one) => one.set === set) : []));
 
-/** Milliseconds from then to the picture. */
+/** Returns the milliseconds from `then` to the time of the cluster state. */
 export const ageIn = ({ at }: RedisPicture, then: Instant): number => Date.parse(at) - Date.parse(then);

@@ -1,10 +1,13 @@
 import type { RedisPicture, Server } from '../picture.js';
 import { lastInfo, serversOf } from './look-up.js';
 
-/** What a start brings back of what a server held. */
+/** The data that a server recovers when it restarts. */
 export type Return = 'all' | 'older' | 'nothing' | 'unknown';
 
-/** Its log of changes has all but the last second; a snapshot has what was there when it was made. */
+/**
+ * Determines which data survives a restart. The AOF has everything but the last second. A snapshot has the data from
+ * when it was taken.
+ */
 export function returnOf(server: Server): Return {
   const info = lastInfo(server);
   if (!info) return 'unknown';
@@ -23,8 +26,8 @@ const RETURNS: Readonly<Record<Return, string>> = {
 };
 
 /**
- * Why a server must not be started: its replicas take over whatever it comes back with, and drop what they hold. `null`: nothing
- * speaks against it.
+ * Returns the reason a server must not be started, or `null` if starting it is safe. Its replicas would discard their
+ * own data and copy whatever it comes back with.
  */
 export function whyNotStart(picture: RedisPicture, server: Server): string | null {
   if (lastInfo(server)?.role === 'replica' || returnOf(server) === 'all') return null;

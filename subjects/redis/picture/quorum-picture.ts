@@ -6,7 +6,7 @@ import type { RedisPicture, Sentinel, Server } from '../picture.js';
 import { doesAnswer, isSilent, lastInfo, serversOf, setsIn } from './look-up.js';
 
 /**
- * Groups and members for the quorum kernel: of each set of servers that hold the same data one has to stay, the Sentinels need a
+ * Builds the groups and members for the quorum check. Each replica set must keep one server. The Sentinels need a
  * majority to fail over, and so do the primaries of a cluster.
  */
 export function quorumPictureOf(picture: RedisPicture): QuorumPicture {
@@ -26,7 +26,7 @@ export function quorumPictureOf(picture: RedisPicture): QuorumPicture {
   };
 }
 
-/** A replica that copies everything, or lost its link, holds nothing that could be relied on. */
+/** Builds the group for a replica set. A replica that is in a full sync or has lost its link is not a reliable copy. */
 function copiesGroup(picture: RedisPicture, set: Target): Group {
   const servers = serversOf(picture, set);
   return {
@@ -58,7 +58,10 @@ const memberOf = (node: Server | Sentinel): Member => ({
   impaired: troubleOf(node),
 });
 
-/** Who answers our own client lives, whatever its host can tell; silence alone may be the way to it. */
+/**
+ * Determines whether a node is alive. A node that responds to Medic is alive, whatever its host reports. No response
+ * alone is inconclusive, because it may be a network problem.
+ */
 function isAlive(node: Server | Sentinel): Verdict {
   if (doesAnswer(node)) return 'yes';
   return isSilent(node) && node.witness.known && node.witness.value.state !== 'running' ? 'no' : 'unknown';

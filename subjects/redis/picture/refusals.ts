@@ -8,7 +8,10 @@ export interface RefusedWrites {
   readonly words: string;
 }
 
-/** Why a primary refuses writes now, by what it says of itself or by what clients got lately; `null`: it takes them. */
+/**
+ * Returns the reason a primary is rejecting writes, based on its own state or on recent client errors. Returns `null`
+ * if it accepts writes.
+ */
 export function refusalOf(server: Server): RefusedWrites | null {
   const { info, lately, settings } = server;
   if (!info.known || info.value.role !== 'primary') return null;

@@ -10,7 +10,7 @@ import { bytesWords } from './words.js';
 
 const MOST_LINES = 12;
 
-/** At most 12 lines: how many answer, what is amiss, then who holds what. */
+/** Summarises the state in at most 12 lines: how many nodes respond, any problems, then each set's roles and data. */
 export function summaryOf(picture: RedisPicture): readonly string[] {
   const { servers, sentinels } = picture;
   const amiss = [...servers, ...sentinels].filter((node) => !doesAnswer(node)).map(silentWords);
@@ -29,7 +29,7 @@ export function summaryOf(picture: RedisPicture): readonly string[] {
   return all.length <= MOST_LINES ? all : [...all.slice(0, MOST_LINES - 1), `and ${all.length - MOST_LINES + 1} more`];
 }
 
-/** `2 of 3 servers answer, 3 of 3 Sentinels; redis 7.4.7` */
+/** Builds the first summary line, for example `2 of 3 servers answer, 3 of 3 Sentinels; redis 7.4.7`. */
 function headline({ servers, sentinels }: RedisPicture): string {
   const unchecked = (nodes: readonly (Server | Sentinel)[]) => {
     const count = nodes.filter(({ reach }) => !reach.known).length;
@@ -57,7 +57,7 @@ function clusterWords({ cluster }: RedisPicture): readonly string[] {
   return [`the cluster is ${isOk ? 'ok' : 'down'}, ${uncoveredSlots} slots have no owner`];
 }
 
-/** `redis-0 takes writes (12 keys, 1 MB), redis-1 follows; Sentinel: mymaster` */
+/** Describes a set's primary with its key count and memory, its replicas, and its Sentinel name. */
 function setWords(picture: RedisPicture, set: Target): string {
   const primaries = primariesOf(picture, set).map((server) => `${server.name} takes writes (${holdsWords(server)})`);
   const replicas = serversOf(picture, set).filter(({ info }) => info.known && info.value.role === 'replica');

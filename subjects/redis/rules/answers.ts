@@ -9,7 +9,7 @@ import { managerOf, processOf } from '../processes.js';
 
 export type RedisFacts = Facts<RedisPicture>;
 
-/** What its host and our own client say of one server or Sentinel. */
+/** Collects the host's process status and the result from Medic's client for one server or Sentinel. */
 export function factsOf(facts: RedisFacts, node: Target): NodeFacts {
   const { picture, pictureId } = facts;
   const found = nodeNamed(picture, node);
@@ -20,11 +20,14 @@ export function factsOf(facts: RedisFacts, node: Target): NodeFacts {
   };
 }
 
-/** The last lines of its log. */
+/** Returns the last lines of a node's log. */
 export const logOf = (facts: RedisFacts, node: Target) =>
   toldLog(facts, managerOf(facts.picture), processOf(facts.picture, node).log);
 
-/** The id of an answer of a server, to be cited beside the picture that says the same; `null`: it gave none. */
+/**
+ * Returns the evidence ID of a server's response, to cite alongside the cluster state that shows the same. Returns
+ * `null` if the query did not succeed.
+ */
 export function citationOf(facts: RedisFacts, call: HttpCall): EvidenceId | null {
   const answer = facts.answer(call);
   return answer && answer.evidence.exit === 200 ? answer.evidence.id : null;

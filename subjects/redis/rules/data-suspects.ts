@@ -15,7 +15,7 @@ import { putBack } from './cures.js';
 
 type RedisSuspect = Suspect<RedisPicture>;
 
-/** Why a server refuses writes or evicts what was to stay. */
+/** Lists the candidate causes for a server that rejects writes or evicts keys unintentionally. */
 export const writeSuspects = (name: Target, picture: RedisPicture): readonly RedisSuspect[] => [
   ...changedSettings(name, picture, [
     'maxmemory',
@@ -45,7 +45,7 @@ const diskRefuses = (name: Target): RedisSuspect =>
     return { isSo: isRdbFailing || isAofFailing, words: isRdbFailing || isAofFailing ? what : 'it can save' };
   });
 
-/** Why no more clients get in. */
+/** Lists the candidate causes for a server that rejects new clients. */
 export const clientSuspects = (name: Target, picture: RedisPicture): readonly RedisSuspect[] => [
   ...changedSettings(name, picture, ['maxclients']),
   ofServer({ cause: 'clients-full', target: name, section: 'clients' }, (server) => {
@@ -54,7 +54,10 @@ export const clientSuspects = (name: Target, picture: RedisPicture): readonly Re
   }),
 ];
 
-/** Why a replica does not follow, or copies everything each time. What it copies is told and steered by its primary. */
+/**
+ * Lists the candidate causes for a replica that is not replicating or keeps repeating full syncs. The sync counts and
+ * the relevant settings come from its primary.
+ */
 export function replicationSuspects(name: Target, picture: RedisPicture): readonly RedisSuspect[] {
   const primary = primariesOf(picture, serverNamed(picture, name)?.set ?? name)[0]?.name ?? name;
   const { log } = processOf(picture, name);
@@ -92,13 +95,13 @@ interface Sign {
 interface Teller {
   readonly cause: CauseName;
   readonly target: Target;
-  /** Who tells. Absent: the target itself. */
+  /** The server that reports the data. If omitted, it is the target itself. */
   readonly by?: Target;
-  /** Of `INFO`. */
+  /** The `INFO` section to query. */
   readonly section: string;
 }
 
-/** A cause that a server tells by its own numbers. */
+/** Builds a candidate cause that is assessed from a server's own metrics. */
 function ofServer(
   { cause: name, target, by = target, section }: Teller,
   signOf: (server: Server) => Sign,
@@ -130,7 +133,7 @@ const CLAIMS: Partial<Record<CauseName, string>> = {
   'disk-refuses': 'its disk refuses what it saves',
 };
 
-/** What a changed setting explains better. */
+/** For each cause, the settings whose change would be a better explanation. */
 const EXPLAINED: Partial<Record<CauseName, readonly SettingName[]>> = {
   'memory-full': ['maxmemory', 'maxmemory-policy'],
   'clients-full': ['maxclients'],
@@ -141,7 +144,7 @@ const EXPLAINED: Partial<Record<CauseName, readonly SettingName[]>> = {
 const hasChange = ({ picture }: RedisFacts, name: CauseName, target: Target): boolean =>
   (EXPLAINED[name] ?? []).some((setting) => changeOf(picture, settingTarget({ name: target }, setting)) !== null);
 
-/** One suspect for each setting that was changed, as far as it can bear on this. */
+/** Returns a candidate cause for each of the given settings that was changed. */
 const changedSettings = (
   name: Target,
   picture: RedisPicture,
@@ -168,7 +171,7 @@ const changedSettings = (
       };
     });
 
-/** One slow command keeps all others waiting. */
+/** Duration from which a command counts as slow. One slow command blocks all others. */
 const SLOW_MICROS = 50_000;
 const LATELY_S = 600;
 
@@ -194,7 +197,7 @@ export function slowSuspects(name: Target): readonly RedisSuspect[] {
   ];
 }
 
-/** `EVALSHA took 2300 ms`, the slowest first. */
+/** Lists the recent slow commands, slowest first, for example `EVALSHA took 2300 ms`. */
 function slowIn(body: string, nowS: number): readonly string[] {
   const entries = JSON.parse(body) as readonly (readonly [number, number, number, readonly string[]])[];
   return entries

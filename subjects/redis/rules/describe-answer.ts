@@ -2,7 +2,7 @@ import type { Call } from '../../../src/domain/diagnosis/query.js';
 import type { ProcessManager } from '../../shared/processes/manager.js';
 import { statusWords } from '../../shared/processes/status.js';
 
-/** `Subject.describeAnswer` for the word of a host and of a Sentinel; anything else speaks for itself. */
+/** Implements `Subject.describeAnswer` for responses from hosts and Sentinels. Other responses need no summary. */
 export const describeAnswerOf =
   (manager: ProcessManager) =>
   (call: Call, body: string): string | null => {
@@ -13,7 +13,7 @@ export const describeAnswerOf =
     return answer?.kind === 'log' ? (answer.end.lines.at(-1) ?? 'its log is empty') : null;
   };
 
-/** `mymaster is 10.0.1.4:6379 (master, s_down)` */
+/** Summarises `SENTINEL MASTERS`, for example `mymaster is 10.0.1.4:6379 (master, s_down)`. */
 function watchedWords(body: string): string {
   const watched = (JSON.parse(body) as readonly (readonly string[])[]).map((one) => {
     const told = (name: string) => one[one.indexOf(name) + 1] ?? 'unknown';

@@ -1,8 +1,8 @@
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 
 /**
- * An answer without the keys and values that clients keep. Of a slow command its name is left, and the hash of a script; what is not
- * understood is not shown at all.
+ * Redacts customer keys and values from a response. A slow log entry keeps only the command name and any script hash
+ * from its command. Output that cannot be parsed is hidden entirely.
  */
 export function maskAnswer(call: Call, body: string): string {
   const asked = call.kind === 'shell' ? call.command : call.path;
@@ -22,7 +22,7 @@ function maskedJson(body: string): string | null {
   }
 }
 
-/** `[id, time, microseconds, [command, ...arguments], client, name of the client]` */
+/** Redacts an entry of the form `[id, time, microseconds, [command, ...arguments], client, client name]`. */
 function maskedEntry(entry: unknown): unknown {
   const [id, time, micros, words, client] = Array.isArray(entry) ? entry : [];
   return [Number(id), Number(time), Number(micros), maskedWords(Array.isArray(words) ? words.map(String) : []), client];
@@ -34,7 +34,7 @@ function maskedWords([command = '', first = '', ...others]: readonly string[]): 
   return [name, `(${others.length + (first === '' ? 0 : 1)} arguments)`];
 }
 
-/** As `redis-cli` prints it to a pipe: a line for each part, without a mark between entries. */
+/** Matches an entry as `redis-cli` prints it to a pipe, with one line per field and no separator between entries. */
 const ENTRY = /(\d+)\n(\d{10})\n(\d+)\n([\s\S]*?)\n((?:[\d.]+|\[[\da-f:]+\]|\/\S+):\d+)\n(.*)(?:\n|$)/y;
 
 function maskedLines(body: string): string | null {

@@ -17,7 +17,7 @@ import { resume, start, takeOver } from './cures.js';
 
 type RedisSuspect = Suspect<RedisPicture>;
 
-/** Everything that keeps one server or Sentinel from answering, the likeliest first. They exclude each other. */
+/** Lists the mutually exclusive reasons why a server or Sentinel may not be responding, most likely first. */
 export function nodeSuspects(node: Target, picture: RedisPicture): readonly RedisSuspect[] {
   const { status, log } = processOf(picture, node);
   const suspect = (name: CauseName, claim: string, assess: RedisSuspect['assess']): RedisSuspect => ({
@@ -60,7 +60,10 @@ export function nodeSuspects(node: Target, picture: RedisPicture): readonly Redi
   ];
 }
 
-/** Whoever acts while a failover is under way works against it; and data that only replicas hold comes first. */
+/**
+ * Defers a diagnosis while a failover is in progress, because acting would interfere with it. Lowers the confidence if
+ * a start would destroy data that only replicas hold.
+ */
 function inItsTurn({ picture }: RedisFacts, node: Target, assessed: Assessment): Assessment {
   const server = serverNamed(picture, node);
   if (assessed.status !== 'supported' || !server) return assessed;
@@ -128,14 +131,19 @@ function assessBusy({ picture, pictureId }: RedisFacts, node: Target): Assessmen
   return supported(0.97, `it answers: ${words}`, { for: [pictureId] });
 }
 
-/** So it answers everybody from the moment on at which a script has run for 5 s (`busy-reply-threshold`). */
+/**
+ * Returns the `BUSY` error, which a server sends to all clients once a script has run for 5 s (`busy-reply-threshold`).
+ */
 const busyWords = (reach: Reach): string | null =>
   reach.kind === 'refuses' && reach.why.startsWith('BUSY ') ? reach.why : null;
 
-/** What can only be so while a process listens. */
+/** Causes that are possible only while a process is listening. */
 const LISTENS: readonly CauseName[] = ['process-frozen', 'cut-off'];
 
-/** Where its host cannot be asked its port tells some, and a person the rest. */
+/**
+ * Assesses a cause when the host is not accessible. A refused connection rules out some causes, and a person has to
+ * check the rest.
+ */
 function fromOutside(
   { picture, pictureId }: RedisFacts,
   node: Target,

@@ -7,7 +7,7 @@ import type { RedisPicture } from '../picture.js';
 import { citationOf } from './answers.js';
 import { nodeSuspects } from './node-suspects.js';
 
-/** Slots without an owner: mostly their server is gone, and so is each of its replicas. */
+/** Lists the candidate causes for slots without an owner. Usually their server and all its replicas are down. */
 export function slotSuspects(target: Target, picture: RedisPicture): readonly Suspect<RedisPicture>[] {
   const asked = picture.servers.find(doesAnswer)?.name ?? target;
   const ask = redisCall(asked, 'CLUSTER', 'INFO');

@@ -9,7 +9,7 @@ export interface Probe {
 
 export interface ProbeResult {
   readonly connected: number;
-  /** Attempts that ended in an error at once: a reset, or an ICMP error. */
+  /** Attempts that failed immediately with a reset or an ICMP error. */
   readonly refused: number;
   readonly timedOut: number;
 }
@@ -17,10 +17,15 @@ export interface ProbeResult {
 /** Each attempt is a process, and a query may start 250. */
 export const MAX_ATTEMPTS_PER_HOST = 128;
 
-/** Linux sends a lost SYN again after 1 s. Waiting less than that makes a single lost packet visible. */
+/**
+ * Wait time, in tenths of a second. Linux retransmits a lost SYN after 1 s, so a shorter wait makes a single lost
+ * packet visible.
+ */
 const WAIT_TENTHS = 8;
 
-/** Builds a bash command that makes all attempts at once. It needs no program but `sleep`, and no privilege. */
+/**
+ * Builds a bash command that makes all attempts concurrently. It needs no privileges and no program other than `sleep`.
+ */
 export const buildProbeCommand = (probes: readonly Probe[]): string =>
   [
     'attempt() { if true 3<>"/dev/tcp/$2/$3"; then echo "probe $1 connected"; else echo "probe $1 refused"; fi; }',

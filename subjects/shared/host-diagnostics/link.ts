@@ -1,27 +1,33 @@
-/** An interface that lost its link lately. Plain data: pictures hold it. */
+/** An interface that recently lost its link. Plain data, because it is stored in the cluster state. */
 export interface UnsteadyLink {
   readonly device: string;
-  /** How often, in the last minutes. */
+  /** Number of link losses in the last 5 minutes. */
   readonly losses: number;
-  /** The longest time between the last three of them; 0: there was one only. */
+  /** Longest gap between the last three losses, in seconds. 0 if there was only one. */
   readonly everyS: number;
-  /** Since it has had its link again. */
+  /** Seconds since the link last came back up. */
   readonly steadyS: number;
 }
 
-/** What networkd, NetworkManager and drivers say when a link is back, and what the kernel counted, without a question to root. */
+/**
+ * Command that reads the kernel's carrier change counts and the link-up messages from networkd, NetworkManager and
+ * drivers. Does not need root.
+ */
 export const ASK_LINKS = `date +now=%s; grep -H . /sys/class/net/*/carrier_changes; journalctl -q --since=-5min -o short-unix -t systemd-networkd -t NetworkManager -t kernel | grep -E 'Gained carrier|link connected|[Ll]ink (is Up|becomes ready)'`;
 
-/** Fewer losses may be somebody at the cable. */
+/** Minimum number of losses that counts as flapping. Fewer could be a person replugging the cable. */
 const OFTEN = 3;
 
 const BACK =
   /^(\d+)\S* .* \(?([\w.-]+)\)?: (?:Gained carrier|carrier: link connected|(?:NIC )?Link is Up|link becomes ready)/gm;
 const CHANGES = /^\/sys\/class\/net\/([\w.-]+)\/carrier_changes:(\d+)$/gm;
-/** Several programs tell of the same moment. */
+/** Messages within this many seconds count as one event, because several programs log the same link change. */
 const SAME_S = 2;
 
-/** Those in the answer to `ASK_LINKS`. A network service that starts again says the same of every link: the kernel counts the losses. */
+/**
+ * Parses the output of `ASK_LINKS`. Losses are capped by the kernel's count, because a restarting network service logs
+ * a link-up message for every link.
+ */
 export function unsteadyLinksIn(output: string): readonly UnsteadyLink[] {
   const now = Number(/^now=(\d+)$/m.exec(output)?.[1] ?? 0);
   return [...output.matchAll(CHANGES)].flatMap(([, device = '', changes]) => {
@@ -40,20 +46,26 @@ const backTimes = (output: string, device: string): readonly number[] =>
     .sort((a, b) => a - b)
     .filter((time, at, all) => at === 0 || time - (all[at - 1] ?? 0) > SAME_S);
 
-/** Once it has had its link for so many times as long as ever, that is over. */
+/** Flapping has ended once the link stays up for this multiple of the longest recent gap. */
 const OVER = 1.5;
 
 export const holdsAfterS = ({ everyS }: UnsteadyLink): number => OVER * everyS;
 
 export const isFlapping = (link: UnsteadyLink): boolean => link.losses >= OFTEN && link.steadyS < holdsAfterS(link);
 
-/** `host0 of kv-3 lost its link 4 times in five minutes, at most 14 s apart, and has had it for 3 s` */
+/**
+ * Describes an unstable link, for example `host0 of kv-3 lost its link 4 times in five minutes, at most 14 s apart, and
+ * has had it for 3 s`.
+ */
 export const linkWords = (host: string, { device, losses, everyS, steadyS }: UnsteadyLink): string =>
   `${device} of ${host} lost its link ${losses} times in five minutes, at most ${everyS} s apart, and has had it for ${steadyS} s`;
 
 const TAKES_DOWN = 'ip link set .*down|ifdown|ethtool -r';
 
-/** Errors of the interfaces and what drivers say; settings of the host's network services, and other units and jobs, that take one down. */
+/**
+ * Command that shows interface errors and driver messages. It also finds network service settings, other units and cron
+ * jobs that take an interface down.
+ */
 export const FIND_RESETS = [
   '/sbin/ip -s link',
   `dmesg | grep -iE 'link (is )?down|reset|unit hang|watchdog' | tail -n 10`,
@@ -61,7 +73,7 @@ export const FIND_RESETS = [
   `grep -rHsE '${TAKES_DOWN}' /etc/systemd/system /etc/cron.d`,
 ].join('; ');
 
-/** `FILE: LINE` for each in the answer to `FIND_RESETS`; what a distribution ships is none. */
+/** Parses the output of `FIND_RESETS` into `FILE: LINE` entries. Files that come with the distribution are ignored. */
 export function resetsIn(output: string): readonly string[] {
   let shown = '';
   const found = output.split('\n').flatMap((line) => {
@@ -74,7 +86,10 @@ export function resetsIn(output: string): readonly string[] {
   return [...new Set(found)].filter((place) => /^\/(etc|run)\//.test(place));
 }
 
-/** In and out together, by the same answer: many speak for cable or card. */
+/**
+ * Returns an interface's combined receive and transmit errors from the output of `FIND_RESETS`. A high count suggests a
+ * faulty cable or NIC.
+ */
 export function errorsIn(output: string, device: string): number {
   const own = output.split(/^\d+: /m).find((part) => part.split(/[@:]/, 1)[0] === device) ?? '';
   return [...own.matchAll(/^ +[RT]X: .*\n *\d+ +\d+ +(\d+)/gm)].reduce((sum, [, errors]) => sum + Number(errors), 0);

@@ -14,7 +14,7 @@ import { straysIn } from './volume.js';
 
 export interface StateLook {
   readonly services: readonly Service[];
-  /** What they run, as `ps` names it. */
+  /** The programs that the services run, as `ps` names them. */
   readonly programs: readonly string[];
   readonly members: readonly Member[];
   /** The connections that the cluster needs. */
@@ -24,7 +24,7 @@ export interface StateLook {
    * not ask again.
    */
   readonly refused: Set<string>;
-  /** By their names. */
+  /** Hosts, keyed by name. */
   readonly hosts: ReadonlyMap<string, Host>;
   readonly clock: () => number;
   readonly timeoutMs: number;
@@ -114,14 +114,14 @@ type Answer = { readonly ok: true; readonly output: string } | { readonly ok: fa
 async function run({ hosts, timeoutMs, signal }: StateLook, name: string, command: string): Promise<Answer> {
   const host = hosts.get(name);
   if (!host) return { ok: false, failure: 'there is no way to this host' };
-  // One stream keeps the lines of both in order.
+  // Merging stderr into stdout keeps their lines in order.
   const request = { command: `exec 2>&1; ${command}`, timeoutMs, maxBytes: MAX_BYTES };
   const { outcome, output } = await collect(host, request, signal);
   const failure = whyNoExit(outcome);
   return failure === null ? { ok: true, output } : { ok: false, failure };
 }
 
-/** Puts first the connections of the members that the most hosts have trouble reaching. */
+/** Sorts connections so that the members that most hosts have trouble reaching come first. */
 function orderByTrouble(
   connections: readonly Connection[],
   read: readonly (readonly [string, Reading<HostReading>])[],

@@ -17,9 +17,9 @@ export interface MeasureOptions {
   readonly readAgain: (host: string) => Promise<NetworkReading | null>;
 }
 
-/** All connections of a cluster of about 60 stores. */
+/** Maximum number of connections evaluated. Covers a cluster of about 60 stores. */
 const MAX_CONNECTIONS = 4_000;
-/** Enough to see a rule that drops a quarter of the packets, 99 times in 100. */
+/** Enough attempts to detect a rule that drops 25% of packets, with 99% probability. */
 const ATTEMPTS_FOR_RANDOM_LOSS = 16;
 
 /**
@@ -110,7 +110,9 @@ function measureGrowth(later: Readings): (hit: ConnectionHit) => number | null {
   };
 }
 
-/** Returns the shapers on the interfaces through which the host reaches members; `null` if that cannot be told. */
+/**
+ * Returns the shapers on the interfaces through which the host reaches members, or `null` if they cannot be determined.
+ */
 function listShapersOnRoutes(
   { shapers, routes }: NetworkReading,
   members: readonly Member[],

@@ -4,16 +4,16 @@ import { parseShapers } from './queue.js';
 import { parseRoutes } from './routes.js';
 import type { NetworkReading } from './traffic.js';
 
-/** The last line of a command's output, by which Medic sees that the output was not cut. */
+/** Marker printed as the last line of a command's output, which shows that the output was not truncated. */
 export const END_OF_READING = 'end of network reading';
 
 /** Checks whether the output of the host state command shows that `nft` is installed. */
 export const hasNft = (output: string): boolean => output.split('\n').includes(NFT);
 
 /**
- * Parses what a host printed about its firewall, queues and routes.
+ * Parses a host's output about its firewall, queues and routes.
  *
- * @param nftOutput - The complete nftables listing; `null` if it was not read.
+ * @param nftOutput - The complete nftables listing, or `null` if it was not read.
  */
 export function parseNetworkReading(output: string, nftOutput: string | null): NetworkReading {
   const iptables = parseIptables(output);

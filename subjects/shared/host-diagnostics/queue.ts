@@ -12,7 +12,7 @@ export interface Shaper {
   readonly sent: number;
   readonly dropped: number;
   readonly overlimits: number;
-  /** Packets that wait in the queue. */
+  /** Number of packets waiting in the queue. */
   readonly backlog: number;
   /** Only a root `tbf` or `netem` without children can be restored by one command; `null` for any other. */
   readonly removal: Removal | null;

@@ -1,34 +1,37 @@
 /**
- * How long the way from a host to others takes there and back, as its kernel measures it on each connection: a process that is slow
- * does not delay it. Plain data: pictures hold it.
+ * Round-trip times from a host to its peers. The kernel measures them per connection, so a slow process does not
+ * inflate them. Plain data, because it is stored in the cluster state.
  */
 export interface RoundTrips {
-  /** Half of the addresses take no longer. */
+  /** Median round-trip time across peer addresses. */
   readonly medianMs: number;
-  /** Share of the addresses to which something is sent again at this moment: with no loss hardly ever one. */
+  /** Fraction of peer addresses with a retransmission in progress. Without packet loss it is almost always 0. */
   readonly resending: number;
-  /** Those in trouble: who does not hear whom, then the slowest. */
+  /** Peers with problems. Those with failing handshakes come first, then the slowest. */
   readonly worst: readonly RoundTrip[];
 }
 
-/** To one address. */
+/** The round trip to one peer address. */
 export interface RoundTrip {
   readonly address: string;
-  /** Of its connections the quickest, as each averages lately; `null`: none is established. */
+  /** Lowest recent average RTT among the connections to this peer, or `null` if none is established. */
   readonly ms: number | null;
-  /** `calls`: it calls here, and does not hear the answer. `nothing`: our calls get no answer. Absent: both hear each other. */
+  /**
+   * `calls` means that the peer's connection attempts arrive but it does not receive the replies. `nothing` means that
+   * this host's attempts get no reply. Omitted if traffic flows both ways.
+   */
   readonly hears?: 'calls' | 'nothing';
 }
 
-/** Of a host with thousands of connections some stand for all. */
+/** Command that lists TCP connections. On a host with thousands, the first 300 serve as a sample. */
 export const ASK_ROUND_TRIPS = 'ss -HOtin state connected exclude time-wait | head -n 300';
 
-/** Pictures hold no more of each host. */
+/** Maximum number of problem peers stored per host in the cluster state. */
 const MOST = 8;
 const SLOW_MS = 20;
 const TIMES_OTHERS = 3;
 
-/** A way that takes so long while others take no longer than that. */
+/** Checks whether a round-trip time is both slow and far above that of other routes. */
 export const isFarBehind = (ms: number, othersMs: number): boolean => ms >= Math.max(SLOW_MS, TIMES_OTHERS * othersMs);
 
 const SOCKET = /^(\S+) +\d+ +\d+ +\S+:\d+ +\[?(?:::ffff:)?([\d.]+|[\da-f:]+)\]?:\d+ *(.*)$/gm;
@@ -40,7 +43,7 @@ interface Socket {
   readonly resends: boolean;
 }
 
-/** What `ASK_ROUND_TRIPS` printed; `null`: no connection to anywhere else. */
+/** Parses the output of `ASK_ROUND_TRIPS`. Returns `null` if there are no connections other than loopback. */
 export function roundTripsIn(output: string): RoundTrips | null {
   const byAddress = new Map<string, Socket[]>();
   for (const socket of socketsIn(output))
@@ -71,7 +74,10 @@ function roundTripOf(address: string, sockets: readonly Socket[]): RoundTrip {
   return { address, ms: times.length > 0 ? Math.min(...times) : null, ...(hears && { hears }) };
 }
 
-/** A call that is being answered looks the same for a moment, so that no other connection may do. */
+/**
+ * Detects failing handshakes with a peer. A normal handshake briefly looks the same, so this applies only if there is
+ * no healthy connection to the peer.
+ */
 function hearsOf(sockets: readonly Socket[]): RoundTrip['hears'] {
   const is = (state: string) => sockets.some((socket) => socket.state === state);
   if (sockets.some(({ rttMs, resends }) => rttMs !== null && !resends)) return undefined;

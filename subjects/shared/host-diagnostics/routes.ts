@@ -1,6 +1,6 @@
 import { quote } from '../../../src/host/quote.js';
 
-/** How a host sends packets to one IPv4 address. */
+/** The route that a host uses for one IPv4 address. */
 export interface Route {
   readonly address: string;
   readonly device: string;

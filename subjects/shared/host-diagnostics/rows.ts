@@ -6,7 +6,8 @@ import { RELOAD } from './setting.js';
 import { asideOf, isStray } from './volume.js';
 
 /**
- * What takes obstacles out of the way on a host, and puts them back. Anything else of these programs is left to the rows behind.
+ * Classifiers for commands that remove host faults or roll those removals back. Other uses of these programs fall
+ * through to later classifiers.
  */
 export const obstacleRows = (services: () => readonly Service[]): readonly CommandRow[] => [
   ...filterRows(services),
@@ -19,7 +20,7 @@ export const obstacleRows = (services: () => readonly Service[]): readonly Comma
 const nodesOn = (services: readonly Service[], host: string | null): readonly string[] =>
   services.filter((service) => host === null || service.host === host).map(({ node }) => node);
 
-/** The queue that slows a host down, deleted or put back. */
+/** Classifies deleting or restoring a `tc` qdisc that slows a host down. */
 const queueRows = (services: () => readonly Service[]): readonly CommandRow[] =>
   ['sudo', 'tc'].map((program) => ({
     program,
@@ -34,7 +35,7 @@ const queueRows = (services: () => readonly Service[]): readonly CommandRow[] =>
 
 const QUEUE = /^(?:sudo -n )?tc qdisc (del|add) dev [\w.-]+ root(?: (?:tbf|netem) [\w.%: -]+)?$/;
 
-/** A file that is no data, and lies in nobody's way where it is moved to. */
+/** Classifies moving a non-data file to the holding folder, where it does no harm, or moving it back. */
 const moveRows = (services: () => readonly Service[]): readonly CommandRow[] =>
   ['sudo', 'mv'].map((program) => ({
     program,
@@ -50,7 +51,7 @@ const moveRows = (services: () => readonly Service[]): readonly CommandRow[] =>
 
 const MOVE = /^(?:sudo -n )?mv -n (\S+) (\S+)$/;
 
-/** systemd reads anew how its units are to be run, which touches no process. */
+/** Classifies `systemctl daemon-reload`, which rereads unit files without affecting any process. */
 const reloadRows: readonly CommandRow[] = ['sudo', 'systemctl'].map((program) => ({
   program,
   classify({ words }) {
@@ -60,8 +61,8 @@ const reloadRows: readonly CommandRow[] = ['sudo', 'systemctl'].map((program) =>
 }));
 
 /**
- * What it does to the nodes of a host that one rule of its packet filter which loses packets is deleted, or put back. Anything else of
- * `iptables` is left to the rows behind.
+ * Classifies the effect on a host's nodes of deleting or restoring one iptables rule that drops or queues packets.
+ * Other uses of `iptables` fall through to later classifiers.
  */
 const filterRows = (services: () => readonly Service[]): readonly CommandRow[] =>
   ['sudo', 'iptables'].map((program) => ({
@@ -93,7 +94,10 @@ function isDropOrQueueRule(words: readonly string[]): boolean {
   return ['DROP', 'REJECT', 'NFQUEUE'].includes(name) && isPlain && TARGET_OPTIONS.test(options.join(''));
 }
 
-/** One rule of nftables, deleted or put back. A handle does not tell whether its rule drops or lets in, so both may cut a host off. */
+/**
+ * Classifies deleting or restoring one nftables rule. A handle does not show whether its rule drops or accepts packets,
+ * so either change may cut a host off.
+ */
 const nftRows = (services: () => readonly Service[]): readonly CommandRow[] =>
   ['sudo', 'nft'].map((program) => ({
     program,

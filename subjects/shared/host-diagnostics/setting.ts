@@ -1,4 +1,7 @@
-/** A file by which somebody changed lately how systemd runs a unit; without it the unit is run as before. Plain data: pictures hold it. */
+/**
+ * A recently changed systemd drop-in file. Without it, the unit runs as it did before. Plain data, because it is stored
+ * in the cluster state.
+ */
 export interface ChangedSetting {
   /** `tikv-20160` */
   readonly unit: string;
@@ -10,16 +13,16 @@ export interface ChangedSetting {
 
 const FOLDERS = ['/etc/systemd/system', '/run/systemd/system'];
 
-/** Files that changed within an hour, then what stands in all of them. */
+/** Command that lists the drop-in files changed in the last hour, then prints the settings in all drop-in files. */
 export const ASK_SETTINGS = `find ${FOLDERS.join(' ')} -path '*.service.d/*.conf' -mmin -60; grep -Hs = ${FOLDERS.map(
   (folder) => `${folder}/*.service.d/*.conf`,
 ).join(' ')}`;
 
-/** Words without signs of a shell: the path becomes part of a command line as it stands. */
+/** Matches only paths without shell metacharacters, because the path is put into a command unquoted. */
 const FILE = /^(\/(?:etc|run)\/systemd\/system\/([\w@.-]+)\.service\.d\/[\w@.-]+\.conf)$/gm;
 const MOST_LINES = 5;
 
-/** In what `ASK_SETTINGS` printed. */
+/** Parses the output of `ASK_SETTINGS`. */
 export const settingsIn = (output: string): readonly ChangedSetting[] =>
   [...output.matchAll(FILE)].map(([, path = '', unit = '']) => {
     const own = output.split('\n').filter((line) => line.startsWith(`${path}:`));

@@ -8,25 +8,35 @@ import { ASK_SETTINGS, type ChangedSetting, settingsIn } from './setting.js';
 import type { HostTraffic } from './traffic.js';
 import { ASIDE, findStrays, type StrayFile, type Volume, volumesIn } from './volume.js';
 
-/** What on a host may stand between its services and others. Plain data: pictures hold it. */
+/**
+ * Host conditions that may disrupt its services or their traffic. Plain data, because it is stored in the cluster
+ * state.
+ */
 export interface HostState {
-  /** What its firewall and queues do to traffic between members. Omitted in cluster states that earlier releases stored. */
+  /**
+   * The effect of the host's firewall and queues on traffic between members. Omitted in cluster states that earlier
+   * releases stored.
+   */
   readonly traffic?: HostTraffic;
   readonly links: readonly UnsteadyLink[];
   readonly volumes: readonly Volume[];
-  /** On the volumes of its data that are nearly full; absent: none is. */
+  /** Large non-data files on a nearly full data volume. Omitted if no data volume is nearly full. */
   readonly strays?: readonly StrayFile[];
-  /** Between it and others; absent: it does not tell. */
+  /** Round-trip times to other hosts. Omitted if the host does not report them. */
   readonly roundTrips?: RoundTrips;
-  /** By unit, in percent of the last ten seconds: ready to run, and without a processor. Absent: the host does not tell. */
+  /**
+   * Percentage of the last 10 seconds that each unit spent runnable but waiting for CPU. Omitted if the host does not
+   * report it.
+   */
   readonly waiting?: Readonly<Record<string, number>>;
-  /** Of how its units are run. Absent: none changed lately. */
+  /** Recently changed systemd drop-in files. Omitted if there are none. */
   readonly settings?: readonly ChangedSetting[];
 }
 
 /**
- * One question for all of it. The packet filter is shown to root only, and says nothing while it is empty; command lines of the programs tell
- * where their data lies. Who logs in need not have the folder of `tc` in his PATH.
+ * Builds one command that reads the whole host state. Only root can list the firewall, and an empty one prints nothing.
+ * The programs' command lines reveal their data directories. `tc` is called by its full path, because it may not be on
+ * the login user's PATH.
  */
 export const askHostState = (
   { host, sudo }: Pick<Service, 'host' | 'sudo'>,
@@ -41,37 +51,37 @@ export const askHostState = (
 export const listIptables = ({ sudo }: Pick<Service, 'sudo'>): string =>
   `${sudo ? 'sudo -n ' : ''}iptables-save -c && echo COMMIT`;
 
-/** Rules that `iptables-save` does not show; of a host that has `nft`. */
+/** Builds the query for rules that `iptables-save` does not show, on a host that has `nft`. */
 export const askNft = ({ host, sudo }: Pick<Service, 'host' | 'sudo'>): ShellCall => ({
   kind: 'shell',
   host,
   command: `${sudo ? 'sudo -n ' : ''}${LIST_NFT}`,
 });
 
-/** What may have filled a volume. */
+/** Builds the query for files that may have filled a volume. */
 export const askForStrays = (host: string, volume: Volume): ShellCall => ({
   kind: 'shell',
   host,
   command: findStrays(volume),
 });
 
-/** Units and jobs that change the packet filter: whatever one deletes there they may put back. */
+/** Builds the query for units and cron jobs that change the firewall. They may restore any rule that is deleted. */
 export const askWhoFilters = (host: string): ShellCall => ({
   kind: 'shell',
   host,
   command: 'grep -rls -e iptables -e "nft " /etc/systemd/system /etc/cron.d',
 });
 
-/** What takes an interface down again and again. */
+/** Builds the query for whatever keeps taking an interface down. */
 export const askWhoResets = (host: string): ShellCall => ({ kind: 'shell', host, command: FIND_RESETS });
 
 const FULL = 0.2;
 
-/** The volume of data that is nearly full; `undefined`: none is. */
+/** Returns a data volume that is nearly full, or `undefined` if there is none. */
 export const fullVolume = ({ volumes }: HostState): Volume | undefined =>
   volumes.find(({ data, size, free }) => data.length > 0 && free < FULL * size);
 
-/** What the answer to `askHostState` says. */
+/** Parses the output of `askHostState`. */
 export function hostStateIn(output: string): HostState {
   const roundTrips = roundTripsIn(output);
   const waiting = pressureIn(output);
@@ -85,6 +95,6 @@ export function hostStateIn(output: string): HostState {
   };
 }
 
-/** Pictures are kept: only where data lies, and where something could be moved. */
+/** Keeps only volumes that hold data or that files could be moved to, because cluster states are stored. */
 const isWorthTelling = ({ data, mount }: Volume): boolean =>
   data.length > 0 || mount === '/' || ASIDE.startsWith(mount);

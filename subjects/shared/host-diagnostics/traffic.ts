@@ -24,9 +24,9 @@ export interface Connection {
 /** One reading of a host's network configuration and counters. It is large, and is not stored. */
 export interface NetworkReading {
   readonly ruleset: Ruleset;
-  /** Why the ruleset is missing or incomplete; `null` if it is complete. */
+  /** The reason the ruleset is missing or incomplete, or `null` if it is complete. */
   readonly rulesetGap: string | null;
-  /** `null` if `tc` gave no answer. */
+  /** `null` if `tc` produced no output. */
   readonly shapers: readonly Shaper[] | null;
   readonly routes: ReadonlyMap<string, Route>;
 }
@@ -42,28 +42,28 @@ export interface RuleFinding {
    */
   readonly status: 'blocks' | 'suspected' | 'unverified';
   readonly connections: readonly { readonly from: Target; readonly to: Target }[];
-  /** What was measured, as a sentence. */
+  /** A sentence that describes the measurement. */
   readonly evidence: string;
   /**
-   * What deleting the rule would let in: only `members`, any address on the cluster's `ports`, or `other` traffic too.
-   * A rule of the last kind is access control, which Medic never deletes.
+   * The traffic that deleting the rule would allow: only `members`, any address on the cluster's `ports`, or `other`
+   * traffic too. A rule of the last kind is access control, which Medic never deletes.
    */
   readonly scope: 'members' | 'ports' | 'other';
   readonly removal: Removal | null;
 }
 
-/** A traffic shaper, or a rule that hands packets to a program, on the way to other members. */
+/** A traffic shaper, or a rule that hands packets to a program, on the route to other members. */
 export interface QueueFinding {
   readonly name: string;
-  /** What it did to packets during the measurement; `null` if it let them pass. */
+  /** Its effect on packets during the measurement, or `null` if it let them pass. */
   readonly activity: string | null;
   readonly removal: Removal | null;
 }
 
-/** What Medic measured about one host's effect on traffic between members. Stored as part of the cluster state. */
+/** Measurements of one host's effect on traffic between members. Stored as part of the cluster state. */
 export interface HostTraffic {
   readonly rules: readonly RuleFinding[];
-  /** Why `rules` may be incomplete; `null` if every rule was evaluated for every connection. */
+  /** The reason `rules` may be incomplete, or `null` if every rule was evaluated for every connection. */
   readonly rulesGap: string | null;
   /** Whether a rule may drop connections from outside the cluster, such as those of clients or of Medic. */
   readonly mayBlockOutsiders: boolean;

@@ -1,13 +1,13 @@
-/** A file system of a host that holds data of its services. Sizes in bytes. */
+/** A host file system that holds service data. Sizes are in bytes. */
 export interface Volume {
   readonly mount: string;
   readonly size: number;
   readonly free: number;
-  /** Folders of data on it. */
+  /** Data directories on this file system. */
   readonly data: readonly string[];
 }
 
-/** A large file that changed lately, and is none of the data. */
+/** A large, recently modified file that is not service data. */
 export interface StrayFile {
   readonly path: string;
   readonly bytes: number;
@@ -16,7 +16,10 @@ export interface StrayFile {
 const DF = /^\S+ +(\d+) +\d+ +(\d+) +\d+% +(\/\S*)$/gm;
 const DATA_DIR = / --data-dir[= ]([^\s"']+)/g;
 
-/** Every file system in what `df -Pk` printed, with the folders that the command lines beside it call `--data-dir`. */
+/**
+ * Parses every file system in the output of `df -Pk`, with the `--data-dir` directories from the command lines in the
+ * same output.
+ */
 export function volumesIn(output: string): readonly Volume[] {
   const mounts = [...output.matchAll(DF)].map(([, size, free, mount = '']) => ({ mount, size, free }));
   const folders = [...new Set([...output.matchAll(DATA_DIR)].flatMap(([, folder]) => folder ?? []))];
@@ -36,18 +39,20 @@ export function volumesIn(output: string): readonly Volume[] {
 const isBelow = (path: string, folder: string): boolean =>
   path === folder || path.startsWith(folder.endsWith('/') ? folder : `${folder}/`);
 
-/** Files of a volume that a person would look at first when it is full: changed within an hour, and large. */
+/**
+ * Builds the command that finds the likeliest causes of a full volume, which are large files modified in the last hour.
+ */
 export const findStrays = ({ mount, size }: Volume): string =>
   `find ${mount} -xdev -type f -size +${Math.ceil((size * LARGE) / 1024)}k -mmin -60 -printf '%s %p\\n'`;
 
 const LARGE = 0.1;
 
-/** Written by a database, whatever folder it lies in. */
+/** Matches files written by a database, in any directory. */
 const DATA = /\.(sst|log|raftlog|blob|rewrite|wal|snap|db)$|\/(CURRENT|LOCK|IDENTITY|MANIFEST|OPTIONS)[^/]*$/;
-/** It becomes a word of a command line as it stands. */
+/** Matches paths that are safe to put into a command unquoted. */
 const PLAIN = /^(\/[\w@+][\w@+.-]*)+$/;
 
-/** May it be taken for anything else than data? */
+/** Checks whether a file can safely be treated as something other than service data. */
 export const isStray = (path: string, data: readonly string[]): boolean =>
   PLAIN.test(path) && !DATA.test(path) && !data.some((folder) => isBelow(path, folder));
 
@@ -56,9 +61,9 @@ export const straysIn = (output: string, { data }: Volume): readonly StrayFile[]
     isStray(path, data) ? [{ path, bytes: Number(bytes) }] : [],
   );
 
-/** Where files are moved that are in the way. */
+/** Holding folder for files that are moved off a full volume. */
 export const ASIDE = '/var/tmp';
 
-/** To be run as root; never over another file. */
+/** Builds a move command that never overwrites a file. It must be run as root. */
 export const moveOf = (from: string, to: string): string => `mv -n ${from} ${to}`;
 export const asideOf = (path: string): string => `${ASIDE}/${path.slice(path.lastIndexOf('/') + 1)}`;

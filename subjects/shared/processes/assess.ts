@@ -5,16 +5,18 @@ import { crashWords } from './relapse.js';
 import { type ProcessStatus, statusWords } from './status.js';
 import type { Told } from './told.js';
 
-/** What is known of a node that does not serve: the word of its host, and whether our own client gets an answer. */
+/**
+ * Facts about a node that is not serving: its process status from the host, and whether it responds to Medic's client.
+ */
 export interface NodeFacts {
   readonly node: Target;
   readonly host: Told<ProcessStatus>;
   readonly doesAnswer: boolean;
-  /** Of the picture that says so. */
+  /** Evidence ID of the cluster state that shows this. */
   readonly pictureId: EvidenceId;
 }
 
-/** Its process ended without being asked to, and a start may help. */
+/** Assesses the hypothesis that the process exited unexpectedly and that starting it may help. */
 export function assessDead({ node, host, doesAnswer, pictureId }: NodeFacts): Assessment {
   if (!host.value) return open(0.4, host.why);
   const words = `the host shows ${node} ${statusWords(host.value)}`;
@@ -27,7 +29,7 @@ export function assessDead({ node, host, doesAnswer, pictureId }: NodeFacts): As
   return supported(0.95, words, { for: [host.id, pictureId] });
 }
 
-/** Its process is there but does not run. */
+/** Assesses the hypothesis that the process exists but is frozen. */
 export function assessFrozen({ node, host, doesAnswer, pictureId }: NodeFacts): Assessment {
   if (!host.value) return open(0.3, host.why);
   const words = `the host shows ${node} ${statusWords(host.value)}`;
@@ -37,18 +39,27 @@ export function assessFrozen({ node, host, doesAnswer, pictureId }: NodeFacts): 
   return open(0.4, `${words}, but it does not answer our client`, { for: [pictureId] });
 }
 
-/** A process may take so long from its start to its first answer. */
+/** Time that a process may take from its start to its first response. */
 const STARTING_MS = 15_000;
 
-/** `null`: it answers, does not run, or has had its time. `at`: of the picture. */
+/**
+ * Returns a "too early" assessment for a process that has just started. Returns `null` if it is responding, is not
+ * running, or is past its start-up grace period.
+ *
+ * @param at - Time of the cluster state.
+ */
 export function whileStarting({ node, host, doesAnswer }: NodeFacts, at: Instant): Assessment | null {
   if (doesAnswer || host.value?.state !== 'running' || host.value.startedAt === null) return null;
-  // The clock of the host may be ahead.
+  // The host's clock may be ahead.
   if (Math.abs(between(host.value.startedAt, at)) >= STARTING_MS) return null;
   return tooEarly(0.4, `the host shows ${node} ${statusWords(host.value)}, which has just started`, { for: [host.id] });
 }
 
-/** Its process runs, and nothing of it gets here. `at`: of the picture. */
+/**
+ * Assesses the hypothesis that the process is running but unreachable.
+ *
+ * @param at - Time of the cluster state.
+ */
 export function assessCutOff(facts: NodeFacts, at: Instant): Assessment {
   const { node, host, doesAnswer, pictureId } = facts;
   if (doesAnswer) return refuted(`${node} answers our client`, { against: [pictureId] });
@@ -61,7 +72,7 @@ export function assessCutOff(facts: NodeFacts, at: Instant): Assessment {
   );
 }
 
-/** Somebody stopped it. */
+/** Assesses the hypothesis that the process was stopped deliberately. */
 export function assessStopped({ node, host }: Pick<NodeFacts, 'node' | 'host'>): Assessment {
   if (!host.value) return open(0.2, host.why);
   const words = `the host shows ${node} ${statusWords(host.value)}`;

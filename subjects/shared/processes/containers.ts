@@ -4,13 +4,16 @@ import { containersIn, statusOfContainer } from './containers/show.js';
 import { linesOf, type ProcessCommands, type ProcessManager, type Service } from './manager.js';
 
 export interface ContainersOptions {
-  /** Its containers that run nodes, as far as they are known now. */
+  /** Returns the currently known containers that run nodes. */
   readonly services: () => readonly Service[];
-  /** What they run, as `ps` names it: an engine does not know which processes got SIGSTOP. */
+  /**
+   * The programs that the containers run, as `ps` names them. `ps` is needed because a container engine does not know
+   * which processes received SIGSTOP.
+   */
   readonly programs: readonly string[];
 }
 
-/** Containers of Docker and Podman, which take the same commands. */
+/** Creates a process manager for Docker and Podman containers, which accept the same commands. */
 export function createContainers({ services, programs }: ContainersOptions): ProcessManager {
   const show = (containers: readonly Service[]) =>
     `ps -o pid=,stat= -C ${programs.join()}; ${engineOf(containers[0])} inspect --type container --format '${SHOWN}' ${containers.map(({ name }) => name).join(' ')}`;
@@ -22,7 +25,8 @@ export function createContainers({ services, programs }: ContainersOptions): Pro
       status: on(show([service])),
       log: on(`${engine} logs --tail 20 ${name}`),
       start: on(`${engine} start ${name}`),
-      // Paused by the engine, or stopped by a signal: each needs its own way back, and the other one does nothing.
+      // The container may be paused by the engine or stopped by a signal. Each case needs its own command, and the
+      // other command has no effect.
       resume: on(`${engine} unpause ${name} || ${engine} ${continueArguments(name)}`),
       stop: on(`${engine} stop ${name}`),
     };
@@ -65,10 +69,13 @@ export function createContainers({ services, programs }: ContainersOptions): Pro
  */
 export const continueArguments = (name: string): string => `exec ${name} sh -c '${CONTINUE}'`;
 
-/** Not the whole of it: that has the environment, where secrets may stand. */
+/**
+ * Format string that selects only some fields, because the full output includes the environment, which may contain
+ * secrets.
+ */
 const SHOWN =
   '{"name":{{json .Name}},"state":{{json .State}},"restarts":{{json .RestartCount}},"policy":{{json .HostConfig.RestartPolicy}}}';
 
-/** Root's containers are seen by root alone. */
+/** Returns the engine command, with `sudo` if configured, because only root can see root's containers. */
 export const engineOf = ({ sudo, engine = 'podman' }: Pick<Service, 'sudo' | 'engine'> = { sudo: false }): string =>
   `${sudo ? 'sudo -n ' : ''}${engine}`;

@@ -1,7 +1,7 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { CommandClass } from '../../../src/policy/row.js';
 
-/** Starts or resumes a node; nothing happens to one that runs. */
+/** Classification of a command that starts or resumes a node. It has no effect on a running node. */
 export const bringsBack = (node: Target): CommandClass => ({
   kind: 'mutate',
   influence: { touches: [node], takesAway: [] },
@@ -9,7 +9,7 @@ export const bringsBack = (node: Target): CommandClass => ({
   restorative: true,
 });
 
-/** Stops or restarts a node. */
+/** Classification of a command that stops or restarts a node. */
 export const stops = (node: Target): CommandClass => ({
   kind: 'mutate',
   influence: { touches: [node], takesAway: [node] },

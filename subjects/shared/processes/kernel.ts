@@ -1,4 +1,4 @@
-/** Numbers of Linux. */
+/** Linux signal numbers. */
 const SIGNALS: Readonly<Record<number, string>> = {
   1: 'SIGHUP',
   2: 'SIGINT',
@@ -12,6 +12,6 @@ const SIGNALS: Readonly<Record<number, string>> = {
 
 export const signalNumbered = (number: number): string => SIGNALS[number] ?? `signal ${number}`;
 
-/** What `ps -o pid=,stat=` printed, wherever it stands in an output: the letters of each process. */
+/** Extracts each process's state letters from `ps -o pid=,stat=` lines anywhere in the output. */
 export const lettersIn = (output: string): ReadonlyMap<number, string> =>
   new Map([...output.matchAll(/^ *(\d+) +(\S+)$/gm)].map(([, pid, letters = '']) => [Number(pid), letters]));

@@ -5,12 +5,15 @@ import { bringsBack, stops } from './effects.js';
 import { linesOf, type ProcessAnswer, type ProcessManager } from './manager.js';
 import type { ProcessStatus } from './status.js';
 
-/** The one host of a lab. */
+/** Name of a lab's only host. */
 const HOST = 'lab';
 
 const onHost = (command: string): ShellCall => ({ kind: 'shell', host: HOST, command });
 
-/** The tool of a lab that Medic made. It tells of each node whose data is there, and which end was asked for. */
+/**
+ * Process manager for labs that Medic created. For each node, `labctl` reports whether its data exists and whether its
+ * exit was requested.
+ */
 export const LABCTL: ProcessManager = {
   commands: (node) => ({
     status: onHost(`labctl inspect ${node}`),
@@ -37,7 +40,7 @@ function read({ command }: ShellCall, output: string): ProcessAnswer | null {
   return found ? { kind: 'status', node: found[0], status: found[1] } : null;
 }
 
-/** What `labctl ps --json` lists, by the names of the nodes; `null`: it is no such list. */
+/** Parses the output of `labctl ps --json` into statuses by node name. Returns `null` if it is not such a list. */
 export function nodesIn(listed: unknown): ReadonlyMap<Target, ProcessStatus> | null {
   if (!Array.isArray(listed)) return null;
   const nodes = listed.flatMap((node: unknown) => {
@@ -87,7 +90,10 @@ function parsed(text: string): unknown {
 const READ: CommandClass = { kind: 'read' };
 const NODE = /^[a-z]+-\d{1,3}$/;
 
-/** Its verbs, with exactly the arguments of its manual; an argument that is not known leaves the command unknown. */
+/**
+ * Classifies `labctl` subcommands that have exactly their documented arguments. Any other argument leaves the command
+ * unclassified.
+ */
 function classify({ words }: Argv): CommandClass | null {
   if (words.some((word) => word.dynamic || word.multi)) return null;
   const [verb, node = '', ...options] = words.slice(1).map((word) => word.text);
@@ -108,7 +114,7 @@ function classify({ words }: Argv): CommandClass | null {
   }
 }
 
-/** Pairs of an option and its value, each at most once. */
+/** Checks that the words are pairs of a known option and a valid value, with no option repeated. */
 function optionsOf(words: readonly string[], known: Readonly<Record<string, RegExp>>): boolean {
   const names = words.filter((_, index) => index % 2 === 0);
   if (new Set(names).size < names.length) return false;

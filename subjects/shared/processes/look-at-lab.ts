@@ -5,16 +5,16 @@ import type { StatusOf } from './look.js';
 
 export interface WitnessLook {
   /**
-   * All nodes of the host, as `labctl ps --json` shows them; rejects without an answer. Asked in every sample, so it must not
-   * start a process: a new Node each second would cost more than all the rest of watching.
+   * Lists all nodes on the host in the format of `labctl ps --json`. Rejects if there is no response. Called for every
+   * sample, so it must not spawn a process. Starting Node.js every second would cost more than all other monitoring.
    */
   readonly nodes: () => Promise<unknown>;
-  /** Who answers. */
+  /** Name of the responding source. */
   readonly source: string;
   readonly clock: () => number;
 }
 
-/** Asks the host of a lab about all its nodes at once. */
+/** Queries a lab's host for the status of all its nodes at once. */
 export async function lookAtHost({ nodes, source, clock }: WitnessLook): Promise<StatusOf> {
   const answer = await nodes().then(
     (listed) => nodesIn(listed) ?? 'it lists no nodes',

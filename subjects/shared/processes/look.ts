@@ -6,24 +6,24 @@ import type { Host } from '../../../src/host/host.js';
 import type { ProcessAnswer, ProcessManager } from './manager.js';
 import type { ProcessStatus } from './status.js';
 
-/** The word of the hosts on each node. */
+/** Returns a node's process status as reported by its host. */
 export type StatusOf = (node: Target) => Reading<ProcessStatus>;
 
 export interface ProcessLook {
   readonly manager: ProcessManager;
-  /** By their names. */
+  /** Hosts, keyed by name. */
   readonly hosts: ReadonlyMap<string, Host>;
-  /** Why nothing is known of the process of any other node. */
+  /** Reason given for the missing status of a node that the manager does not run. */
   readonly otherwise: string;
   readonly clock: () => number;
   readonly timeoutMs: number;
   readonly signal?: AbortSignal;
 }
 
-/** A host's word on its nodes is small; half a megabyte is far more than it can be. */
+/** Maximum output size. Status output is small and never comes close to 512 KiB. */
 const MAX_BYTES = 512 * 1024;
 
-/** Asks each host about all its nodes, all hosts at once. */
+/** Queries all hosts concurrently for the status of their nodes. */
 export async function lookAtProcesses(look: ProcessLook): Promise<StatusOf> {
   const { manager, otherwise, clock } = look;
   const told = new Map(
@@ -35,7 +35,10 @@ export async function lookAtProcesses(look: ProcessLook): Promise<StatusOf> {
   return (node) => told.get(manager.commands(node)?.status.host ?? '')?.(node) ?? gap(otherwise, seen);
 }
 
-/** Some versions of systemd tell what they know and end with 1 all the same, as they do not know all that is asked. */
+/**
+ * Queries one host. The output is parsed even after a non-zero exit, because some systemd versions print the properties
+ * that they know and exit with 1 for the rest.
+ */
 async function askHost(look: ProcessLook, question: ShellCall): Promise<StatusOf> {
   const { manager, hosts, timeoutMs, signal, clock } = look;
   const { host, command } = question;
@@ -56,7 +59,7 @@ async function askHost(look: ProcessLook, question: ShellCall): Promise<StatusOf
   };
 }
 
-/** Of a host with one node the question about that one may be the same. */
+/** Extracts a node's status. On a host with one node, the all-nodes query may be identical to the single-node query. */
 function statusIn(answer: ProcessAnswer | null, node: Target): ProcessStatus | string | undefined {
   if (answer?.kind === 'statuses') return answer.statuses.get(node);
   return answer?.kind === 'status' && answer.node === node ? answer.status : undefined;

@@ -4,63 +4,72 @@ import type { CommandRow } from '../../../src/policy/row.js';
 import type { ProcessStatus } from './status.js';
 
 /**
- * What runs the processes of nodes on their hosts: the lab's `labctl`, systemd, an engine of containers. Whoever wants to know or to
- * change something gets the command line to type there, which is what people see and approve; what it printed is read here as well.
+ * Manages node processes on their hosts, through the lab's `labctl`, systemd or a container engine. Callers get the
+ * shell command for a query or change, which is what operators see and approve. The manager also parses the command's
+ * output.
  */
 export interface ProcessManager {
-  /** `null`: it runs no such node. */
+  /** Returns the commands for a node, or `null` if this manager does not run it. */
   commands(node: Target): ProcessCommands | null;
-  /** Questions that together tell how every node is: one for each host. */
+  /** Returns one query per host. Together they cover the status of every node. */
   everyNode(): readonly ShellCall[];
-  /** What else can be typed to look, for whoever chooses freely; names of nodes and units stand in capitals. */
+  /**
+   * Lists other read-only commands for a reasoner that chooses its own queries. Placeholders for node and unit names
+   * are in capitals.
+   */
   looks(): readonly string[];
-  /** What the output of one of its questions says; `null`: it is none of them, or not understood. */
+  /**
+   * Parses the output of one of this manager's queries. Returns `null` for any other query or for unrecognised output.
+   */
   read(question: ShellCall, output: string): ProcessAnswer | null;
-  /** What its commands do to the nodes. */
+  /** Classifiers for the effect of this manager's commands on nodes. */
   readonly rows: readonly CommandRow[];
 }
 
-/** The command lines for the process of one node. */
+/** The shell commands for one node's process. */
 export interface ProcessCommands {
   readonly status: ShellCall;
-  /** The end of its log. */
+  /** Reads the tail of the log. */
   readonly log: ShellCall;
   readonly start: ShellCall;
-  /** Lets it go on when it is paused. */
+  /** Resumes the process if it is paused. */
   readonly resume: ShellCall;
   readonly stop: ShellCall;
 }
 
-/** In place of a status, a text says why there is none. */
+/** Parsed output of a query. A string in place of a status explains why the status is unknown. */
 export type ProcessAnswer =
   | { readonly kind: 'status'; readonly node: Target; readonly status: ProcessStatus | string }
   | { readonly kind: 'statuses'; readonly statuses: ReadonlyMap<Target, ProcessStatus | string> }
   | { readonly kind: 'log'; readonly end: LogEnd };
 
 export interface LogEnd {
-  /** The oldest first; empty ones are left out. */
+  /** Non-empty lines, oldest first. */
   readonly lines: readonly string[];
-  /** How often it tells that the process was started again by itself. */
+  /** Number of automatic restarts that the log mentions. */
   readonly restarts: number;
 }
 
-/** A node's process under the name by which it is managed on a host that can be asked. Plain data: pictures hold it. */
+/**
+ * A node's process and the name under which it is managed on a host that Medic can access. Plain data, because it is
+ * stored in the cluster state.
+ */
 export interface Service {
   readonly node: Target;
   readonly host: string;
-  /** Of systemd without its suffix: `tikv-20160`; or of a container. */
+  /** The systemd unit name without its suffix, such as `tikv-20160`, or the container name. */
   readonly name: string;
-  /** Changes need `sudo`, which must not ask for a password. */
+  /** Whether changes need `sudo`, which must be passwordless. */
   readonly sudo: boolean;
-  /** Its unit is one of the user who logs in; absent: of the system. */
+  /** Set if the unit belongs to the login user. If omitted, it is a system unit. */
   readonly systemd?: 'user';
-  /** It is a container of this engine; absent: a unit of systemd. */
+  /** The engine that runs the container. If omitted, the service is a systemd unit. */
   readonly engine?: 'docker' | 'podman';
   /** See `ProcessStatus.logFile`. */
   readonly logFile?: string;
 }
 
-/** Several in one: each answers for the nodes that it runs. */
+/** Combines several managers into one. Each handles the nodes that it runs. */
 export const together = (managers: readonly ProcessManager[]): ProcessManager => ({
   commands: (node) => firstOf(managers, (manager) => manager.commands(node)),
   everyNode: () => managers.flatMap((manager) => manager.everyNode()),
@@ -79,14 +88,14 @@ function firstOf<T>(managers: readonly ProcessManager[], ask: (manager: ProcessM
 
 export const linesOf = (output: string): readonly string[] => output.split('\n').filter((line) => line.trim() !== '');
 
-/** The rest of the line that begins with `start`; `null`: there is none, or it is empty. */
+/** Returns the rest of the line that begins with `start`, or `null` if there is no such line or the rest is empty. */
 export const lineAfter = (output: string, start: string): string | null =>
   output
     .split('\n')
     .find((line) => line.startsWith(start))
     ?.slice(start.length) || null;
 
-/** What runs on one host, and how it is managed there, as medic.yaml has it. */
+/** The services on one host and how they are managed, as configured in medic.yaml. */
 export interface Services {
   readonly services: readonly string[];
   readonly sudo: boolean;
@@ -94,15 +103,15 @@ export interface Services {
   readonly containers?: 'docker' | 'podman';
 }
 
-/** What a host lets the user who looks do with its services. */
+/** The access that Medic's login user has to a host's services. */
 export interface Access {
-  /** In words: as whom, by which manager, how each service is. */
+  /** Human-readable findings: the user, the service manager and each service's state. */
   readonly seen: readonly string[];
-  /** What to do so that Medic can look and act there; `null`: nothing. */
+  /** The change needed for Medic to query and act on the host, or `null` if none is needed. */
   readonly advice: string | null;
 }
 
-/** For a node whose host cannot be asked: what would be asked there, of a host that does not exist. */
+/** Returns placeholder commands for a node whose host is not accessible. They address a host that does not exist. */
 export function outOfReach(node: Target): ProcessCommands {
   const on = (command: string): ShellCall => ({ kind: 'shell', host: 'hosts', command });
   return {

@@ -1,21 +1,28 @@
 import { ageWords } from '../verdicts/age.js';
 import type { ProcessStatus } from './status.js';
 
-/** A process that lives no longer than this did not get to serve: what ended it is there at the next start, too. */
+/** A process that exits within this time never got to serve, and the same problem will end its next start too. */
 const SOON_MS = 60_000;
-/** What somebody else ended, like the kernel for its memory, has to be quicker for that: it may have been hit by chance. */
+/**
+ * Shorter limit for a process that was killed externally, such as by the OOM killer, because it may have been killed by
+ * chance.
+ */
 const AT_ONCE_MS = 10_000;
-/** Ends that a process brings on itself; SIGKILL and SIGTERM come from somebody else. */
+/** Signals that a process causes itself. SIGKILL and SIGTERM come from outside. */
 const OWN_SIGNALS = ['SIGABRT', 'SIGBUS', 'SIGILL', 'SIGSEGV'];
 
 /**
- * In words, when a process was started at least twice and ended by itself soon after the last start; `null` otherwise. One
- * end says nothing: it may have been hit.
+ * Describes a crash loop, in which a process was started at least twice and crashed soon after the last start. Returns
+ * `null` otherwise. A single exit proves nothing, because it may have been a one-off.
  */
 export const crashWords = (status: ProcessStatus, starts = status.starts ?? 1): string | null =>
   isOwnEnd(status) ? relapseWords(status, starts) : null;
 
-/** The same for any end that nobody asked for. A service manager may not count all starts: `starts` is how many are known of. */
+/**
+ * Like `crashWords`, but for any exit that was not requested.
+ *
+ * @param starts - Number of known starts, because a service manager may not count them all.
+ */
 export function relapseWords(status: ProcessStatus, starts: number): string | null {
   const { state, stoppedByRequest, startedAt, finishedAt } = status;
   if (state !== 'exited' || stoppedByRequest || finishedAt === null || starts < 2) return null;

@@ -2,7 +2,7 @@ import type { Target } from '../../../src/domain/ids.js';
 import type { HostSettings } from '../../../src/subject/settings.js';
 import type { Service } from './manager.js';
 
-/** The process of a node as its host runs it, by the name that medic.yaml gives it there. */
+/** Builds the service description for a node's process, using the name that medic.yaml gives it on its host. */
 export const serviceOf = (
   { name: host, sudo, systemd, containers }: HostSettings,
   { node, name }: { readonly node: Target; readonly name: string },

@@ -1,27 +1,29 @@
 import type { Instant } from '../../../src/domain/ids.js';
 
-/** How a process is, by the word of what runs it on its host. Plain data: pictures hold it. */
+/**
+ * A process's status as reported by its host's process manager. Plain data, because it is stored in the cluster state.
+ */
 export interface ProcessStatus {
   readonly state: 'running' | 'paused' | 'exited';
-  /** The present end was asked for: not *died*. */
+  /** True if the process exited on request rather than dying. */
   readonly stoppedByRequest: boolean;
   readonly pid: number | null;
-  /** Start of the present or last process. */
+  /** Start time of the current or most recent process. */
   readonly startedAt: Instant;
   readonly finishedAt: Instant | null;
   readonly exitCode: number | null;
   readonly signal: string | null;
-  /** Process starts so far; `null`: nobody counts them. */
+  /** Number of starts so far, or `null` if they are not counted. */
   readonly starts: number | null;
-  /** It ended, and will be started again soon without anybody's doing. */
+  /** Set if the process has exited and will soon be restarted automatically. */
   readonly startsAgain?: true;
-  /** Its data folder holds something. Absent: the host does not tell. */
+  /** Whether the data directory is non-empty. Omitted if the host does not report it. */
   readonly hasData?: boolean;
-  /** Where it writes its log itself. Absent: nowhere that is known. */
+  /** Path of the process's own log file. Omitted if none is known. */
   readonly logFile?: string;
 }
 
-/** `running (pid 4711)`, `exited 137, died`, `exited 0, stopped by request`. */
+/** Describes a status, for example `running (pid 4711)`, `exited 137, died` or `exited 0, stopped by request`. */
 export function statusWords({ state, pid, exitCode, stoppedByRequest }: ProcessStatus): string {
   if (state !== 'exited') return `${state} (pid ${pid ?? '-'})`;
   return `exited ${exitCode ?? '-'}, ${stoppedByRequest ? 'stopped by request' : 'died'}`;

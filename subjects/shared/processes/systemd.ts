@@ -11,14 +11,17 @@ import { systemctlRows } from './systemd/rows.js';
 import { type LogFileOf, statusOfUnit } from './systemd/show.js';
 
 export interface SystemdOptions {
-  /** Its units that run nodes, as far as they are known now. */
+  /** Returns the currently known units that run nodes. */
   readonly services: () => readonly Service[];
-  /** What such units run, as `ps` names it: systemd does not know which processes are paused. */
+  /**
+   * Returns the programs that the units run, as `ps` names them. `ps` is needed because systemd does not know which
+   * processes are paused.
+   */
   readonly programsOf: (units: readonly Service[]) => readonly string[];
   readonly logFileOf: LogFileOf;
 }
 
-/** Units of systemd, from version 219 on. */
+/** Creates a process manager for systemd units. Supports systemd 219 and later. */
 export function createSystemd({ services, programsOf, logFileOf }: SystemdOptions): ProcessManager {
   const show = (units: readonly Service[], properties: readonly string[]) =>
     showUnits({ units, programs: programsOf(units), properties });
@@ -69,7 +72,10 @@ export function createSystemd({ services, programsOf, logFileOf }: SystemdOption
   };
 }
 
-/** Versions before 235 leave `NRestarts` out, and those before 240 every time that never came. */
+/**
+ * Unit properties to query. Versions before 235 omit `NRestarts`, and versions before 240 omit timestamps that were
+ * never set.
+ */
 const PROPERTIES = [
   'Id',
   'LoadState',
@@ -83,25 +89,31 @@ const PROPERTIES = [
   'ExecMainStatus',
 ];
 
-/** Tells where a process writes its log. */
+/** Properties that reveal where a process writes its log. */
 const HOW_STARTED = ['ExecStart', 'WorkingDirectory'];
 
 interface Shown {
-  /** Of one host, which are all of one manager. */
+  /** Units on one host, which all belong to the same systemd instance. */
   readonly units: readonly Service[];
   readonly programs: readonly string[];
   readonly properties: readonly string[];
 }
 
-/** Times in UTC whatever the host's zone is. Archived tickets hold answers to these very bytes. */
+/**
+ * Builds the status command, with times in UTC whatever the host's time zone. Archived tickets hold responses to this
+ * exact command text, so it must not change.
+ */
 const showUnits = ({ units, programs, properties }: Shown): string =>
   `ps -o pid=,stat= -C ${programs.join()}; TZ=UTC systemctl${managerOf(units[0])} show ${units.map(({ name }) => name).join(' ')} -p ${properties.join()}`;
 
-/** The manager of a user is asked by that user, without `sudo`. */
+/** Returns the `--user` flag for a user unit. The user's own systemd instance is queried without `sudo`. */
 export const managerOf = (unit: { readonly systemd?: 'system' | 'user' } | undefined): string =>
   unit?.systemd === 'user' ? ' --user' : '';
 
-/** What a process writes to a file of its own is not in the journal, and how it ended is nowhere else. */
+/**
+ * Builds a command that reads both the log file and the journal. The journal lacks the process's own log, but is the
+ * only record of how it exited.
+ */
 const readLog = (service: Service): string =>
   [...(service.logFile ? [`tail -n 20 ${service.logFile}`] : []), readJournal(service)].join('; ');
 
@@ -110,7 +122,10 @@ function logEndIn(output: string): LogEnd {
   return { lines, restarts: lines.filter((line) => RESTARTED.test(line)).length };
 }
 
-/** `Scheduled restart job, restart counter is at 8`; before version 239 `holdoff time over, scheduling restart`. */
+/**
+ * Matches `Scheduled restart job, restart counter is at 8`, or `holdoff time over, scheduling restart` before systemd
+ * 239.
+ */
 const RESTARTED = / systemd\[\d+\]: .*\bschedul(ed|ing) restart\b/i;
 
 const readJournal = (unit: Service): string => `journalctl${managerOf(unit)} -q -n 20 --no-pager -u ${unit.name}`;

@@ -4,15 +4,18 @@ import type { Facts } from '../../../src/subject/protocol.js';
 import type { LogEnd, ProcessAnswer, ProcessManager } from './manager.js';
 import type { ProcessStatus } from './status.js';
 
-/** A fact from a look, with the evidence to cite; `value` null: not asked, or the answer did not tell. */
+/**
+ * A fact from a query, with the evidence to cite. `value` is `null` if the query was not run or its response lacked the
+ * fact.
+ */
 export interface Told<T> {
   readonly value: T | null;
   readonly id: EvidenceId | null;
-  /** Why there is no value, in words. */
+  /** Human-readable reason for a missing value. */
   readonly why: string;
 }
 
-/** The host's word on the process of one node. */
+/** Returns one node's process status as reported by its host. */
 export function toldStatus<P>(facts: Facts<P>, manager: ProcessManager, question: ShellCall): Told<ProcessStatus> {
   const { value, ...asked } = toldByHost(facts, manager, question);
   if (value?.kind !== 'status') return { ...asked, value: null };
@@ -21,7 +24,7 @@ export function toldStatus<P>(facts: Facts<P>, manager: ProcessManager, question
   return { ...asked, value: status };
 }
 
-/** What the one host of all nodes says of them when it is asked. */
+/** Returns the process statuses of all nodes, as reported by the single host that runs them. */
 export function toldStatuses<P>(
   facts: Facts<P>,
   manager: ProcessManager,
@@ -35,13 +38,16 @@ export function toldStatuses<P>(
   return { ...asked, value: new Map(known) };
 }
 
-/** The end of a node's log. */
+/** Returns the tail of a node's log. */
 export function toldLog<P>(facts: Facts<P>, manager: ProcessManager, question: ShellCall): Told<LogEnd> {
   const { value, id } = toldByHost(facts, manager, question);
   return value?.kind === 'log' ? { value: value.end, id, why: '' } : { value: null, id: null, why: 'there is no log' };
 }
 
-/** Some versions of systemd tell what they know and end with 1 all the same, as they do not know all that is asked. */
+/**
+ * Parses a host's response. A status is accepted even after a non-zero exit, because some systemd versions print the
+ * properties that they know and exit with 1 for the rest.
+ */
 function toldByHost<P>(facts: Facts<P>, manager: ProcessManager, question: ShellCall): Told<ProcessAnswer> {
   const answer = facts.answer(question);
   if (!answer) return { value: null, id: null, why: 'the host was not asked yet' };

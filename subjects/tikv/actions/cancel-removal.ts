@@ -10,8 +10,8 @@ import { changePd, idInPd } from '../services.js';
 import { processRuns } from './witnessed.js';
 
 /**
- * Takes the removal of a store back. PD allows it until the last region has left and the store is a Tombstone; then it
- * answers 410, and the store can only join anew, without its data.
+ * Cancels the removal of a store. PD allows this until the last region has left and the store is a Tombstone. After
+ * that PD responds with 410, and the store can only rejoin as a new store without its data.
  */
 export const cancelRemoval: Action<TikvPicture> = {
   name: 'cancel-removal',
@@ -35,7 +35,10 @@ export const cancelRemoval: Action<TikvPicture> = {
 const setState = (picture: TikvPicture, target: Target, state: 'Up' | 'Offline'): HttpCall =>
   changePd('POST', `/store/${idInPd(picture, target) ?? 'unknown'}/state?state=${state}`);
 
-/** The removal of a dead store is what gives its regions their copies back. */
+/**
+ * Checks that PD is receiving the store's heartbeats. A dead store's removal must continue, because that is what
+ * restores its regions' replicas.
+ */
 function isHeardOf(picture: TikvPicture, target: Target): Judged {
   const store = storeNamed(picture, target);
   if (!store) return unknown(`${target} is no store`);
@@ -46,7 +49,10 @@ function isHeardOf(picture: TikvPicture, target: Target): Judged {
     : no(`${target} is dead: PD has had no heartbeat of it lately`);
 }
 
-/** PD's own word, old as it may be: a removal is a record, not an opinion on heartbeats. */
+/**
+ * Checks the store state that PD reports. A stale reading is acceptable, because a removal is a stored record and does
+ * not depend on heartbeats.
+ */
 function inState(picture: TikvPicture, target: Target, wanted: StoreState): Judged {
   const pd = storeNamed(picture, target)?.pd;
   if (!pd?.known) return unknown(`PD does not tell of ${target}: ${pd?.reason ?? 'it is no store'}`);

@@ -14,7 +14,7 @@ import {
 import type { TikvPicture } from '../picture.js';
 import { changePd, idInPd } from '../services.js';
 
-/** Puts a limit of PD that is 0 back to what PD ships with. The target is the setting: `leader-schedule-limit`. */
+/** Restores a PD limit that is 0 to its default. The target is the setting name, such as `leader-schedule-limit`. */
 export const restoreLimit: Action<TikvPicture> = {
   name: 'restore-limit',
   describe: (target) => `set ${target} to ${isLimit(target) ? SHIPPED_LIMITS[target] : 'what PD ships with'} again`,
@@ -30,7 +30,7 @@ export const restoreLimit: Action<TikvPicture> = {
   capacity: 'always',
 };
 
-/** The same for how fast one store may take peers, or give them away. The target is the store. */
+/** Restores the default rate at which a store may add or remove peers. The target is the store. */
 export const restoreAddPeerLimit = restoreStoreLimit('add-peer');
 export const restoreRemovePeerLimit = restoreStoreLimit('remove-peer');
 

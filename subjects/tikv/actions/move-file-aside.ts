@@ -7,7 +7,7 @@ import { hostStateOf, straysOf } from '../picture/volumes.js';
 import type { TikvPicture } from '../picture.js';
 import { asRoot, nodeIn, thingIn } from './on-host.js';
 
-/** A file that fills the disk of a node and is none of its data; the target is the node, then the path. */
+/** Moves away a non-data file that is filling a node's disk. The target is the node name followed by the path. */
 export const moveFileAside: Action<TikvPicture> = {
   name: 'move-file-aside',
   describe: (target) => `move ${thingIn(target)} off the disk of ${nodeIn(target)}`,

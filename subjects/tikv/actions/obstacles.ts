@@ -6,13 +6,16 @@ import { checkObstacles, type Obstacle, type ObstacleKind } from '../picture/obs
 import type { TikvPicture } from '../picture.js';
 import { asRoot, nodeIn, thingIn } from './on-host.js';
 
-/** How an obstacle is named as a target: `tikv-1 INPUT -s 10.0.1.4/32 -j DROP`. */
+/** Builds the target for a host fault, such as `tikv-1 INPUT -s 10.0.1.4/32 -j DROP`. */
 export const targetOf = ({ node, name }: Obstacle): Target => `${node} ${name}`;
 
-/** One rule of a host's packet filter, and no other. Whatever put it there may do so again: policy limits how often it goes. */
+/**
+ * Deletes exactly one firewall rule on a host. Whatever added the rule may add it again, so policy limits how often it
+ * is deleted.
+ */
 export const deleteFilterRule = takeAway('delete-filter-rule', 'packet-filter', 'packet-filter rule');
 
-/** One queue that slows down what a host sends; Linux goes on with its own. */
+/** Deletes one qdisc that slows a host's outgoing traffic. Linux falls back to its default qdisc. */
 export const deleteQueue = takeAway('delete-queue', 'slow-queue', 'queue');
 
 function takeAway(name: string, kind: ObstacleKind, what: string): Action<TikvPicture> {
@@ -33,7 +36,7 @@ function takeAway(name: string, kind: ObstacleKind, what: string): Action<TikvPi
     precondition(picture, target) {
       if (find(picture, target)?.removal === null) return no(`the ${what} cannot be deleted safely`);
       const harm = isHarmful(picture, target);
-      // Without a measurement there is no command to run, so there is nothing that people could approve.
+      // Without a measurement there is no command to run, so there is nothing to approve.
       return harm.verdict === 'unknown' ? no(`the ${what} is not shown to do harm: ${harm.reason}`) : harm;
     },
     askFirst: (picture, target) =>

@@ -2,12 +2,15 @@ import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
 import type { TikvPicture } from '../picture.js';
 
-/** Of a target that is something on the host of a node, as `tikv-1 /data/core.1`: the node. */
+/** Returns the node part of a target that names something on a node's host, such as `tikv-1 /data/core.1`. */
 export const nodeIn = (target: Target): Target => target.split(' ', 1)[0] ?? '';
-/** And what is there. */
+/** Returns the part of such a target that follows the node name. */
 export const thingIn = (target: Target): string => target.slice(nodeIn(target).length + 1);
 
-/** Typed by root on the host of such a target, one after the other. What is gone leaves nothing to run; the precondition says so. */
+/**
+ * Builds a call that runs the commands in sequence as root on the target's host. If the item no longer exists there is
+ * nothing to run, which the precondition reports.
+ */
 export function asRoot(picture: TikvPicture, target: Target, ...changes: readonly (string | undefined)[]): ShellCall {
   const unit = picture.units?.find(({ node }) => node === nodeIn(target));
   const commands = changes.flatMap((change) =>

@@ -9,7 +9,10 @@ import { hostStateOf } from '../picture/volumes.js';
 import type { TikvPicture } from '../picture.js';
 import { asRoot, nodeIn, thingIn } from './on-host.js';
 
-/** The old value is what the unit says without the file, which is kept. The target is the node, then the path. */
+/**
+ * Reverts a systemd override by moving its file aside, so that the unit's previous settings apply. The file is kept.
+ * The target is the node name followed by the path.
+ */
 export const putBackSetting: Action<TikvPicture> = {
   name: 'put-back-setting',
   describe: (target) => `run ${nodeIn(target)} as before ${thingIn(target)}`,

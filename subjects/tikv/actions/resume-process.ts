@@ -3,7 +3,7 @@ import type { TikvPicture } from '../picture.js';
 import { processOf } from '../processes.js';
 import { processRuns, witnessed } from './witnessed.js';
 
-/** Only for what the host itself shows stopped: a process that starves cannot be resumed. */
+/** Resumes a process that its host reports as paused. A process that is starved of resources cannot be resumed. */
 export const resumeProcess: Action<TikvPicture> = {
   name: 'resume-process',
   describe: (target) => `let the process of ${target} go on`,

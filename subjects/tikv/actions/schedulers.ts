@@ -7,9 +7,9 @@ import type { TikvPicture } from '../picture.js';
 import { changePd } from '../services.js';
 
 /**
- * Takes away a scheduler that somebody added, or one store of it: the target is its name, for an evict or grant
- * scheduler followed by the store's id (`evict-leader-scheduler-4`), as PD's API has it. The scheduler goes with its last
- * store.
+ * Removes a non-default scheduler, or one store from it. The target is the scheduler name. For an evict or grant
+ * scheduler, the name ends with the store ID (`evict-leader-scheduler-4`), as in PD's API. Removing the last store also
+ * removes the scheduler.
  */
 export const removeScheduler: Action<TikvPicture> = {
   name: 'remove-scheduler',
@@ -23,7 +23,7 @@ export const removeScheduler: Action<TikvPicture> = {
   capacity: 'always',
 };
 
-/** Ends a pause before its time. The target is the scheduler, or `all`. */
+/** Resumes a paused scheduler before the pause expires. The target is the scheduler name, or `all`. */
 export const resumeScheduler: Action<TikvPicture> = {
   name: 'resume-scheduler',
   describe: (target) => (target === 'all' ? 'resume all schedulers of PD' : `resume ${target}`),
@@ -36,16 +36,19 @@ export const resumeScheduler: Action<TikvPicture> = {
   capacity: 'always',
 };
 
-/** Name and store of one of the two kinds that are made for stores; `null` for any other. */
+/**
+ * Splits an evict-leader or grant-leader target into the scheduler name and store ID. Returns `null` for any other
+ * scheduler.
+ */
 export function storeSchedulerOf(target: string): { readonly scheduler: string; readonly id: string } | null {
   const [, scheduler, id] = /^((?:evict|grant)-leader-scheduler)-(\d+)$/.exec(target) ?? [];
   return scheduler !== undefined && id !== undefined ? { scheduler, id } : null;
 }
 
-/** Kinds that are made without anything but their name. */
+/** Schedulers that can be created from their name alone, without arguments. */
 const PLAIN = /^(shuffle-(leader|region|hot-region)|random-merge)-scheduler$/;
 
-/** Can it be put back as it was? */
+/** Checks whether the scheduler can be recreated exactly after it is removed. */
 export const isRestorable = (target: string): boolean => storeSchedulerOf(target) !== null || PLAIN.test(target);
 
 function addAgain(target: string): Inverse {

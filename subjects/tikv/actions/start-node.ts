@@ -23,7 +23,10 @@ export const startStore: Action<TikvPicture> = {
   timeoutMs: 30_000,
 };
 
-/** PD may be the patient: only the host's word counts. Of two that died each is started by itself. */
+/**
+ * Starts a crashed PD member. PD itself may be down, so only the process status from the host counts. If two members
+ * crashed, each is started separately.
+ */
 export const startPdMember: Action<TikvPicture> = {
   name: 'start-pd-member',
   describe: (target) => `start the PD member ${target}`,
@@ -42,14 +45,20 @@ export const startPdMember: Action<TikvPicture> = {
   timeoutMs: 30_000,
 };
 
-/** What ended soon after its last start ends soon after the next one, too: a person has to see to it first. */
+/**
+ * Requires approval if the process is in a crash loop. It would crash again after another start, so an operator must
+ * investigate first.
+ */
 function endedAgain(picture: TikvPicture, target: Target, runs: number): string | null {
   const witness = witnessOf(picture, target);
   const words = witness.known ? relapseWords(witness.value, Math.max(witness.value.starts ?? 1, 1 + runs)) : null;
   return words && `${target} was ${words}: a further start needs a person`;
 }
 
-/** A member that starts without its data is a stranger with a known name: it votes again on what it had agreed to. */
+/**
+ * Checks that the PD member still has its data. A member that starts without it has forgotten its earlier votes and
+ * could vote again under the same name.
+ */
 function hasItsData(picture: TikvPicture, target: Target): Judged {
   const witness = pdNamed(picture, target)?.witness;
   const hasData = witness?.known ? witness.value.hasData : undefined;

@@ -6,7 +6,10 @@ import { SHIPPED_WEIGHT } from '../picture/orders.js';
 import type { StoreWeights, TikvPicture } from '../picture.js';
 import { changePd, idInPd, pdStoreNamed } from '../services.js';
 
-/** Lets PD give a store leaders again; the weight of its regions stays as it is. The target is the store. */
+/**
+ * Restores a store's leader weight so that PD assigns it leaders again. The region weight is unchanged. The target is
+ * the store.
+ */
 export const restoreLeaderWeight: Action<TikvPicture> = {
   name: 'restore-leader-weight',
   describe: (target) => `set the leader weight of ${target} to ${SHIPPED_WEIGHT} again`,
@@ -22,7 +25,7 @@ export const restoreLeaderWeight: Action<TikvPicture> = {
   capacity: 'always',
 };
 
-/** PD takes both weights or none. */
+/** Builds the call that sets the leader weight. PD requires both weights in one request. */
 const weigh = (picture: TikvPicture, target: Target, leader: number): HttpCall => {
   const region = weightsOf(picture, target)?.region ?? SHIPPED_WEIGHT;
   return changePd('POST', `/store/${idInPd(picture, target) ?? 'unknown'}/weight`, JSON.stringify({ leader, region }));

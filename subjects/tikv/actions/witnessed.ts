@@ -5,7 +5,10 @@ import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { witnessOf } from '../picture/look-up.js';
 import type { TikvPicture } from '../picture.js';
 
-/** What the host says of a node has to hold; without the host's word nothing is known. Needs no word of PD. */
+/**
+ * Tests the process status that the host reports for a node. The result is unknown if there is no status. Does not
+ * depend on PD.
+ */
 export function witnessed(picture: TikvPicture, node: Target, holds: (witness: ProcessStatus) => boolean): Judged {
   const witness = witnessOf(picture, node);
   if (!witness.known) return unknown(`no host status of ${node}: ${witness.reason}`);
@@ -13,10 +16,10 @@ export function witnessed(picture: TikvPicture, node: Target, holds: (witness: P
   return holds(witness.value) ? yes(words) : no(words);
 }
 
-/** Its process runs, whatever it answers. */
+/** Checks whether the node's process is running, regardless of whether it responds. */
 export const processRuns = (picture: TikvPicture, node: Target): Judged =>
   witnessed(picture, node, ({ state }) => state === 'running');
 
-/** Died, not stopped by request: what a person took down stays down. */
+/** Checks whether the process exited without being asked to. A node that an operator stopped must stay down. */
 export const processDied = (picture: TikvPicture, node: Target): Judged =>
   witnessed(picture, node, ({ state, stoppedByRequest }) => state === 'exited' && !stoppedByRequest);

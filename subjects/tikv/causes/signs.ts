@@ -10,7 +10,7 @@ import { isUnchecked, membersInQuorum, memberWords, pdMajority } from '../pictur
 import { reachWords } from '../picture/words.js';
 import type { TikvPicture } from '../picture.js';
 
-/** The host's witness shows a running process, neither ended nor frozen. */
+/** Checks that the host reports the process as running, not exited or frozen. */
 export function witnessRuns(picture: TikvPicture, node: Target): Judged {
   const witness = witnessOf(picture, node);
   if (!witness.known) return unknown(`no host status of ${node}: ${witness.reason}`);
@@ -18,14 +18,14 @@ export function witnessRuns(picture: TikvPicture, node: Target): Judged {
   return witness.value.state === 'running' ? yes(words) : no(words);
 }
 
-/** Our own client gets an answer of the node's port. */
+/** Checks that the node's port responds to Medic's own client. */
 export function portAnswers(picture: TikvPicture, node: Target): Judged {
   const reach = reachOf(picture, node);
   if (!reach.known) return unknown(`our client did not ask ${node}: ${reach.reason}`);
   return doesAnswer(reach.value) ? yes(`${node} answers our client`) : no(`${node}: ${reachWords(reach.value)}`);
 }
 
-/** PD calls the store Up and its heartbeats are fresh. */
+/** Checks that PD reports the store as Up and that its heartbeat is fresh. */
 export function pdCallsUp(picture: TikvPicture, name: Target): Judged {
   const store = storeNamed(picture, name);
   if (!store) return unknown(`${name} is not in the cluster state`);
@@ -37,7 +37,7 @@ export function pdCallsUp(picture: TikvPicture, name: Target): Judged {
   return isFreshlyUp(picture, opinion) ? yes(words) : no(words);
 }
 
-/** PD has heard of the process that runs now: its last heartbeat is younger than that process. */
+/** Checks that the store's last heartbeat in PD is newer than the start of its current process. */
 export function heardSinceStart(picture: TikvPicture, name: Target): Judged {
   const store = storeNamed(picture, name);
   if (!store?.pd.known || !store.witness.known) return unknown(`start or heartbeat of ${name} is not known`);
@@ -47,7 +47,7 @@ export function heardSinceStart(picture: TikvPicture, name: Target): Judged {
   return isNewer ? yes(`PD had a ${words}`) : no(`PD had no ${words} yet`);
 }
 
-/** A majority of PD sees a quorum and its leader can be read. */
+/** Checks that a majority of PD members report a quorum and that the PD leader can be read. */
 export function pdServes(picture: TikvPicture): Judged {
   const changed = describeClusterIdChange(picture);
   if (changed !== null) return no(changed);
@@ -62,7 +62,7 @@ export function pdServes(picture: TikvPicture): Judged {
   return count >= need && leadership.value.leader !== null ? yes(words) : no(words);
 }
 
-/** The host's witness shows enough PD processes running for a quorum. */
+/** Checks that the hosts report enough running PD processes for a quorum. */
 export function majorityRuns(picture: TikvPicture): Judged {
   const { voters, need } = pdMajority(picture);
   const verdicts = voters.map((voter) => witnessRuns(picture, voter).verdict);
@@ -75,7 +75,7 @@ export function majorityRuns(picture: TikvPicture): Judged {
   return no(`the host shows ${voters.length - count - unchecked} of ${voters.length} PD processes not running`);
 }
 
-/** This PD member answers and its etcd sees the quorum. */
+/** Checks that this PD member responds and that its etcd reports a quorum. */
 export function memberInQuorum(picture: TikvPicture, name: Target): Judged {
   const member = pdNamed(picture, name);
   if (!member) return unknown(`${name} is not in the cluster state`);
@@ -84,7 +84,7 @@ export function memberInQuorum(picture: TikvPicture, name: Target): Judged {
   return member.quorum.known && member.quorum.value.healthy ? yes(words) : no(words);
 }
 
-/** The PD leader has led for so long that it must have had a heartbeat of every store. */
+/** Checks that the PD leader has led long enough to have received a heartbeat from every store. */
 export function leaderKnowsStores(picture: TikvPicture): Judged {
   const youth = youthOfLeader(picture, timesOf(picture).disconnectedMs);
   return youth === null ? yes('the PD leader has led long enough to know the stores') : unknown(youth);

@@ -13,7 +13,7 @@ import { clientPortWords } from '../picture/words.js';
 import type { TikvPicture } from '../picture.js';
 import { PROFILES } from '../profiles.js';
 
-/** No score between this store and another one stands risen. */
+/** Checks that no network slow score between this store and another is elevated. */
 export function networkCalm(picture: TikvPicture, store: Target): Judged {
   const trouble = networkTroubleOf(picture, store);
   if (!trouble.known) return unknown(`scores of ${store}: ${trouble.reason}`);
@@ -23,27 +23,30 @@ export function networkCalm(picture: TikvPicture, store: Target): Judged {
     : no(`network scores of ${store} and ${others} stand`);
 }
 
-/** Nothing of this kind on its host stands between this node and others. */
+/** Checks that no host fault of this kind on the node's host disrupts traffic to other nodes. */
 export function notInTheWay(picture: TikvPicture, node: Target, kind: ObstacleKind): Judged {
   if (!picture.units) return yes('the nodes of a lab have no hosts of their own');
   const { obstacles, doubt } = checkObstacles(picture, node, kind);
   const [first] = obstacles;
   if (first) return no(`\`${first.name}\` on ${node} still harms traffic: ${first.evidence}`);
   const traffic = hostStateOf(picture, node)?.traffic;
-  // Once the connections succeed, a rule that Medic cannot evaluate does not keep a repair from being verified.
+  // Once connections succeed, a rule that Medic cannot evaluate does not block verification of a repair.
   const connects = traffic?.rulesGap === null && traffic.rules.every(({ status }) => status === 'unverified');
   if (doubt !== null && !(kind === 'packet-filter' && connects)) return unknown(doubt);
   return yes(`no ${kind === 'packet-filter' ? 'rule' : 'queue'} on ${node} is shown to harm traffic between members`);
 }
 
-/** Packets find their way to the host of a node and back as quickly as to others. Where no kernel tells, nothing speaks against it. */
+/**
+ * Checks that round trips to the node's host are neither slow nor lossy compared with other hosts. Passes if no kernel
+ * reports round-trip times.
+ */
 export function packetsQuick(picture: TikvPicture, node: Target): Judged {
   const way = wayOf(picture, node);
   if (!way) return yes('hosts do not tell how long their round trips take');
   return way.isSlow || way.isLossy ? no(wayWords(node, way)) : yes(wayWords(node, way));
 }
 
-/** No interface of its host goes on losing its link. */
+/** Checks that no network interface on the node's host is flapping. */
 export function keepsItsLink(picture: TikvPicture, node: Target): Judged {
   if (!picture.units) return yes('the nodes of a lab have no hosts of their own');
   const links = hostStateOf(picture, node)?.links;
@@ -52,7 +55,7 @@ export function keepsItsLink(picture: TikvPicture, node: Target): Judged {
   return flapping ? no(linkWords(node, flapping)) : yes(`the host of ${node} keeps its link`);
 }
 
-/** PD's slow_score of this store does not stand risen. */
+/** Checks that this store's `slow_score` in PD is not elevated. */
 export function slowScoreCalm(picture: TikvPicture, store: Target): Judged {
   const rise = slowRiseOf(picture, store);
   if (!rise.known) return unknown(`slow_score of ${store}: ${rise.reason}`);
@@ -61,7 +64,7 @@ export function slowScoreCalm(picture: TikvPicture, store: Target): Judged {
     : yes(`slow_score of ${store} has not risen`);
 }
 
-/** A store that serves no region is compared with none, and is not slow. */
+/** Checks that the store is not slower than the others. A store that serves no regions is not compared and passes. */
 export function servesFast(picture: TikvPicture, store: Target): Judged {
   if (!picture.vitals.probe.known) return unknown(`the probe: ${picture.vitals.probe.reason}`);
   const service = serviceOf(picture, store);
@@ -69,7 +72,7 @@ export function servesFast(picture: TikvPicture, store: Target): Judged {
   return no(`${store} serves in ${Math.round(service.p50Ms)} ms, the others in ${Math.round(service.othersMs)} ms`);
 }
 
-/** The port for clients and peers takes connections. */
+/** Checks that the port for clients and peers accepts connections. */
 export function clientPortOpen(picture: TikvPicture, name: Target): Judged {
   const door = storeNamed(picture, name)?.clientPort;
   if (!door?.known) return unknown(`client port of ${name}: ${door?.reason ?? 'it is no store'}`);

@@ -3,15 +3,18 @@ import type { Violation } from '../../../src/domain/monitor/violation.js';
 import type { TikvPicture } from '../picture.js';
 import { storeReachable, storeUp } from './stores.js';
 
-/** Rules that TiDB ships: `instance` is the PD that counted stores or peers, and is well itself. */
+/**
+ * TiDB's default alert rules in which `instance` is the PD that counted the stores or peers. That PD is itself healthy.
+ */
 const TOLD_BY_PD = /^alert:PD_(cluster_\w+|no_store\w*|\w+_peer_region\w*)$/;
-/** Of them, those that tell of stores that are gone. */
+/** The subset of those alerts that indicate lost stores. */
 const OF_LOST_STORES = /tikv_nums$|_peer_region/;
 
 /**
- * What an alert is about: the store that is lost, where PD counted it. `null`: the cluster as a whole has the symptom.
+ * Returns the real target of an alert. For an alert in which PD counts lost stores, that is the lost store.
  *
- * @param picture - the last one; `null`: nothing was seen yet
+ * @param picture - The latest cluster state, or `null` if there is none yet.
+ * @returns `null` if the symptom applies to the whole cluster.
  */
 export function aboutOf({ invariant, target }: Violation, picture: TikvPicture | null): Target | null {
   if (!TOLD_BY_PD.test(invariant)) return target;

@@ -6,7 +6,7 @@ import { pdOpinionOf } from '../picture/pd-opinion.js';
 import type { PdStore, TikvPicture } from '../picture.js';
 import { PROFILES } from '../profiles.js';
 
-/** Shown only: after a repair PD leaves uneven counts alone, and nothing is wrong with them. */
+/** Evidence only. After a repair PD can leave leader counts uneven, which is harmless. */
 export const leadersBalanced: Invariant<TikvPicture> = {
   name: 'leaders-balanced',
   title: 'leaders are spread over the stores',
@@ -14,7 +14,10 @@ export const leadersBalanced: Invariant<TikvPicture> = {
   check: (picture) => checkOf('leaders-balanced', null, spreadFinding(picture)),
 };
 
-/** PD moves nothing more to a store with less, and TiKV stops writing long before it has none. */
+/**
+ * Checks each store's free space. Below the threshold PD moves no more regions to the store, and TiKV stops writing
+ * well before the disk is full.
+ */
 export const storeHasSpace: Invariant<TikvPicture> = {
   name: 'store-has-space',
   title: 'each store has free space',

@@ -5,18 +5,25 @@ import { timesOf } from '../picture/look-up.js';
 import { isFreshlyUp, pdOpinionOf, youthOfLeader } from '../picture/pd-opinion.js';
 import type { LabelConstraint, PdStore, TikvPicture } from '../picture.js';
 
-/** A store that leads this part of the regions it holds has taken what it can: the usual part is a third. */
+/**
+ * A store that leads this fraction of its regions has taken nearly all the leaders it can. The usual fraction is a
+ * third.
+ */
 const OF_ITS_REGIONS = 0.9;
-/** Of all leader scores. Below it others lead as much. */
+/** Minimum share of the total leader score. Below it, the other stores lead at least as much. */
 const OF_ALL_SCORES = 0.5;
-/** With fewer leaders for each store a difference is everyday. */
+/** Minimum number of leaders per store. With fewer, an imbalance is normal. */
 const LEADERS_PER_STORE = 2;
-/** Beside it: where fewer are Up, they lead what the others lost. */
+/**
+ * Minimum number of other stores that must be Up. With fewer, the remaining stores have simply taken over from the lost
+ * ones.
+ */
 const OTHERS_UP = 2;
 
 /**
- * One store leads everything it can (leaders move only to stores that hold a peer), while others are Up. By score, which is what PD evens out: weights that differ
- * make equal scores of uneven counts. It has no store as its target, for nothing is wrong with that one.
+ * Fails if one store leads nearly every region it can while other stores are Up. Leaders can only move to stores that
+ * hold a peer. The check compares leader scores, which is what PD balances, so different weights can give equal scores
+ * for unequal counts. The target is the cluster, because the store itself is healthy.
  */
 export const leadersSpread: Invariant<TikvPicture> = {
   name: 'leaders-spread',
@@ -30,7 +37,7 @@ function spreadFinding(picture: TikvPicture): Finding {
   const stores = picture.vitals.stores.filter((store) => !isTiFlashStore(store));
   const opinions = stores.map((store) => ({ name: store.name, opinion: pdOpinionOf(picture, store) }));
   const listed = opinions.flatMap(({ name, opinion }) => (opinion.kind === 'listed' ? [{ name, opinion }] : []));
-  // A PD leader that has just changed counts leaders from nothing.
+  // A newly elected PD leader starts its leader counts at zero.
   if (
     opinions.some(({ opinion }) => opinion.kind === 'unknown') ||
     youthOfLeader(picture, timesOf(picture).regionHeartbeatMs) !== null
@@ -57,7 +64,10 @@ function spreadFinding(picture: TikvPicture): Finding {
   return broken('medium', `${alone.name} leads ${share}, while ${up.length - 1} others are Up`);
 }
 
-/** With one copy each store leads what it holds, and leaders move with their regions; or only one store may lead at all. */
+/**
+ * Checks whether the configuration explains the concentration. With one replica, each store leads every region it
+ * holds. Placement rules may also allow only one store to lead.
+ */
 function isAsked({ vitals }: TikvPicture, up: readonly PdStore[]): boolean {
   const copies = vitals.scheduling.copies;
   if (!copies?.known) return false;
@@ -65,7 +75,7 @@ function isAsked({ vitals }: TikvPicture, up: readonly PdStore[]): boolean {
   return mostVoters === 1 || up.filter((store) => leadersOn.some((labels) => fits(store, labels))).length === 1;
 }
 
-/** As PD matches a store with the constraints of a placement rule. */
+/** Matches a store against the label constraints of a placement rule, as PD does. */
 const fits = ({ labels = {} }: PdStore, constraints: readonly LabelConstraint[]): boolean =>
   constraints.every(({ key, op, values }) => {
     const value = labels[key];

@@ -4,13 +4,13 @@ import type { Invariant } from '../../../src/subject/protocol.js';
 import { type Finding, LATE, unknownWithout } from '../../shared/verdicts/check.js';
 import type { TikvPicture } from '../picture.js';
 
-/** What was not told, or is not believed because this machine is too busy. */
+/** Returns the finding for a reading that is missing, or that is distrusted because this machine is overloaded. */
 export const findingOfGap = (gap: Gap, { late }: TikvPicture): Finding =>
   gap.reason === late ? LATE : unknownWithout(gap);
 
 /**
- * An invariant that heartbeats, elections and deadlines speak for. That it is broken counts for nothing while the cluster is late
- * because its machine is too busy; that it holds is true all the same.
+ * Wraps a health check that depends on heartbeats, elections or timeouts. A failure counts as unknown while the cluster
+ * lags because its machine is overloaded. A pass still counts.
  */
 export const inTime = (invariant: Invariant<TikvPicture>): Invariant<TikvPicture> => ({
   ...invariant,

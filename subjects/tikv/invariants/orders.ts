@@ -6,8 +6,8 @@ import { brakesIn, brakeWords, forgottenSchedulers } from '../picture/orders.js'
 import type { TikvPicture } from '../picture.js';
 
 /**
- * Evictions and pauses are tools of maintenance, too: somebody has to say so then, or to end them. PD's own answer tells,
- * so that no load and no slowness can break it.
+ * Checks for non-default scheduler configuration. Evictions and pauses are also used for maintenance, in which case an
+ * operator must confirm or end them. The check reads PD's own configuration, so load and latency cannot make it fail.
  */
 export const ordersAsShipped: Invariant<TikvPicture> = {
   name: 'orders-as-shipped',

@@ -8,7 +8,7 @@ import { reachWords } from '../picture/words.js';
 import type { PdMember, TikvPicture } from '../picture.js';
 import { findingOfGap } from './in-time.js';
 
-/** A PD that is gone costs the group its tolerance, although nobody else notices. */
+/** Checks that each PD member responds. A lost member reduces fault tolerance even though clients do not notice. */
 export const pdMembers: Invariant<TikvPicture> = {
   name: 'pd-members',
   title: 'each PD answers',
@@ -20,7 +20,10 @@ export const pdMembers: Invariant<TikvPicture> = {
     ),
 };
 
-/** "PD unreadable" is a violation of its own. Everything drawn from PD is unknown meanwhile, so it clears nothing. */
+/**
+ * An unreadable PD is a violation in itself. Meanwhile, everything derived from PD is unknown, so it clears no other
+ * violation.
+ */
 export const pdQuorum: Invariant<TikvPicture> = {
   name: 'pd-quorum',
   title: 'PD has a quorum and can be read',
@@ -28,7 +31,7 @@ export const pdQuorum: Invariant<TikvPicture> = {
   check: (picture) => checkOf('pd-quorum', 'pd', quorumFinding(picture)),
 };
 
-/** A quorum without a PD leader, or with one that etcd does not agree on, serves nobody. */
+/** Checks that PD has a leader and that etcd agrees on it. Otherwise PD cannot serve requests, even with a quorum. */
 export const pdLeader: Invariant<TikvPicture> = {
   name: 'pd-leader',
   title: 'PD has one leader',
@@ -50,7 +53,10 @@ function clusterIdFinding(picture: TikvPicture): Finding {
   return changed === null ? HOLDS : broken('critical', changed);
 }
 
-/** Too few answer for a quorum: then that is the trouble, and the members are named by it, not one by one. */
+/**
+ * Checks whether too few members respond to form a quorum. In that case the quorum violation names the members, and
+ * they are not reported individually.
+ */
 function isGroupDown(picture: TikvPicture): boolean {
   const deaf = picture.vitals.pd.filter(({ reach }) => reach.known && !doesAnswer(reach.value));
   const { voters, need } = pdMajority(picture);
@@ -70,7 +76,7 @@ function quorumFinding(picture: TikvPicture): Finding {
   const { voters, need } = pdMajority(picture);
   const inQuorum = membersInQuorum(picture).length;
   if (inQuorum >= need && leadership.known) return HOLDS;
-  // A member that we may have failed to ask says nothing against the quorum, and nothing for it.
+  // A member that Medic may have failed to query counts neither for nor against the quorum.
   const unasked = pd.filter(isUnchecked);
   const isBlind = unasked.every(({ reach }) => isUnavailable(reach)) && !leadership.known;
   if (unasked.length > 0 && inQuorum + unasked.length >= need)
@@ -87,7 +93,7 @@ function quorumFinding(picture: TikvPicture): Finding {
   );
 }
 
-/** A leader that is gone is followed by another one, and nobody can read PD meanwhile. */
+/** Checks whether a leader election may still be in progress. PD cannot be read until the new leader takes over. */
 function isElecting(picture: TikvPicture): boolean {
   const { leaderlessSince } = picture.vitals.trends;
   return leaderlessSince !== undefined && ageIn(picture, leaderlessSince) <= timesOf(picture).pdTakeoverMs;

@@ -8,13 +8,15 @@ import { regionsHave } from '../picture/words.js';
 import type { TikvPicture } from '../picture.js';
 
 /*
- * Symptoms of regions follow from what happened to a store. Those of a lost store name it, so that its ticket gets them
- * however late they come: a peer is called down after minutes only. All others have no target, and the desk attaches them
- * to the ticket of that minute. PD copies the peers of a region from its leader's last heartbeat, so a PD leader that has
- * just changed knows none of them: "none" is then unknown, while what it does report is true.
+ * Region symptoms are consequences of store problems. Symptoms of a lost store target that store, so they join its
+ * ticket however late they appear (a peer is reported down only after minutes). Other symptoms have no target, and the
+ * dispatcher attaches them to the ticket from the same minute.
+ *
+ * PD learns a region's peers from the region leader's last heartbeat, so a newly elected PD leader knows none of them.
+ * A count of zero is then treated as unknown, but a nonzero count is reliable.
  */
 
-/** Regions whose leader PD does not know. */
+/** Fails if there are regions whose leader PD does not know. */
 export const regionsHaveLeader: Invariant<TikvPicture> = {
   name: 'regions-have-leader',
   title: 'each region has a leader',
@@ -22,7 +24,10 @@ export const regionsHaveLeader: Invariant<TikvPicture> = {
   check: (picture) => asOld(checkOf('regions-have-leader', null, leaderFinding(picture)), picture.vitals.regions.total),
 };
 
-/** One per region whose new leader cannot reach a lost peer: the early count. Learners that PD adds do not count. */
+/**
+ * Counts regions whose new leader cannot reach a lost peer, which is the earliest signal. Learners that PD adds do not
+ * count.
+ */
 export const regionsNoPendingPeer: Invariant<TikvPicture> = {
   name: 'regions-no-pending-peer',
   title: 'no region has a pending peer',
@@ -34,7 +39,7 @@ export const regionsNoPendingPeer: Invariant<TikvPicture> = {
   },
 };
 
-/** Region leaders call a peer down only after minutes of silence. */
+/** Region leaders report a peer as down only after it has been silent for minutes. */
 export const regionsNoDownPeer: Invariant<TikvPicture> = {
   name: 'regions-no-down-peer',
   title: 'no region has a down peer',
@@ -46,7 +51,7 @@ export const regionsNoDownPeer: Invariant<TikvPicture> = {
   },
 };
 
-/** Fewer peers than the placement rules ask for; PD repairs that itself, so it is only shown. */
+/** Detects regions with fewer peers than the placement rules require. Evidence only, because PD repairs this itself. */
 export const regionsNoMissingPeer: Invariant<TikvPicture> = {
   name: 'regions-no-missing-peer',
   title: 'no region misses a peer',
@@ -63,7 +68,10 @@ function peerFinding(picture: TikvPicture, kind: keyof typeof PEER_WORDS, severi
   return youthOfLeader(picture, timesOf(picture).regionHeartbeatMs) === null ? HOLDS : UNKNOWN;
 }
 
-/** Tells it of each lost store that has such peers, and of the whole only when others have some, too. */
+/**
+ * Reports a violation for each lost store that has such peers. Keeps the cluster-wide violation only if other stores
+ * have some too.
+ */
 function onLostStores(picture: TikvPicture, whole: Check, kind: 'pendingPeer' | 'downPeer'): Check {
   const [found] = whole.broken;
   const on = picture.vitals.regions[kind === 'downPeer' ? 'downOn' : 'pendingOn'];
@@ -81,13 +89,16 @@ function leaderFinding(picture: TikvPicture): Finding {
   if (!total.known || !withLeader.known) return UNKNOWN;
   const without = total.value - withLeader.value;
   if (without <= 0) return HOLDS;
-  // After a cold start PD counts no leader until each region's heartbeat, although every region has one.
+  // After a cold start, PD counts a region as leaderless until its first heartbeat, even though it has a leader.
   if (youthOfLeader(picture, timesOf(picture).regionHeartbeatMs) !== null || mayHaveJustStarted(picture))
     return UNKNOWN;
   return broken('critical', `${regionsHave(without)} no leader`);
 }
 
-/** Medic may be the one that came late: then the start of the PD leader's process tells, else only time. */
+/**
+ * Checks whether the PD leader may have just started. Medic may have started later than PD, so this uses the start time
+ * of the leader's process if known, and otherwise the time Medic first saw that leader.
+ */
 function mayHaveJustStarted(picture: TikvPicture): boolean {
   const { leadership } = picture.vitals;
   if (!leadership.known || leadership.value.leader === null) return false;

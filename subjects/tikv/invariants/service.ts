@@ -5,7 +5,7 @@ import type { TikvPicture } from '../picture.js';
 import { PROFILES } from '../profiles.js';
 import { findingOfGap } from './in-time.js';
 
-/** What a client gets: the measure that no opinion of PD can replace. */
+/** Checks what a client experiences, which no status from PD can substitute for. */
 export const probeOk: Invariant<TikvPicture> = {
   name: 'probe-ok',
   title: 'a key of each region can be written and read',
@@ -14,7 +14,7 @@ export const probeOk: Invariant<TikvPicture> = {
   check: (picture) => checkOf('probe-ok', null, probeFinding(picture)),
 };
 
-/** Shown only: on a loaded machine latency says little about the cluster. */
+/** Evidence only. On a loaded machine, latency says little about the cluster. */
 export const probeFast: Invariant<TikvPicture> = {
   name: 'probe-fast',
   title: 'the probe is served quickly',
@@ -22,7 +22,7 @@ export const probeFast: Invariant<TikvPicture> = {
   check: (picture) => checkOf('probe-fast', null, speedFinding(picture)),
 };
 
-/** Of a cluster whose clients tell how they are served: whether each store does as usual. */
+/** Checks that each store serves its clients as usual. Applies to clusters with client metrics. */
 export const clientsServed: Invariant<TikvPicture> = {
   name: 'clients-served',
   title: 'each store serves its clients as usual',
@@ -36,12 +36,12 @@ export const clientsServed: Invariant<TikvPicture> = {
     const failing = stores.filter(({ served: { now } }) => isFailing(now));
     if (areMost(failing))
       return checkOf('clients-served', null, broken('high', `clients of ${failing.length} stores get errors`));
-    // What is slow everywhere at once may be so where the clients run.
+    // If most stores are slow at once, the cause may be on the client side.
     const slowEverywhere = areMost(stores.filter(({ served }) => (troubleOfClients(served) ?? 'ok') !== 'ok'));
     return checkEach('clients-served', stores, ({ name, served }) => {
       if (slowEverywhere && !isFailing(served.now)) return HOLDS;
       const words = troubleOfClients(served);
-      // A store without leaders serves nobody, which harms nobody.
+      // A store without leaders serves no requests, which is harmless.
       return words === null || words === 'ok' ? HOLDS : broken('high', `clients of ${name}: ${words}`);
     });
   },

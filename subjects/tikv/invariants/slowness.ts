@@ -8,8 +8,8 @@ import { PROFILES } from '../profiles.js';
 import { asOne } from './together.js';
 
 /*
- * Trouble of one store that costs nobody an answer yet. Scores count while they rise or stand: they outlive what raised them by
- * minutes.
+ * Detects degradation of one store before requests start failing. A score counts only while it is rising or steady,
+ * because scores stay high for minutes after the cause is gone.
  */
 
 export const peersFast: Invariant<TikvPicture> = {
@@ -32,7 +32,9 @@ export const peersFast: Invariant<TikvPicture> = {
   },
 };
 
-/** A link that is late and loses nothing raises no score below a second. */
+/**
+ * Detects higher response times. A link with latency below one second and no packet loss does not raise TiKV's scores.
+ */
 export const answersQuick: Invariant<TikvPicture> = {
   name: 'answers-quick',
   title: 'no store answers much later than it used to',

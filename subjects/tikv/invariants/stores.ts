@@ -12,7 +12,10 @@ import type { Store, TikvPicture } from '../picture.js';
 import { findingOfGap } from './in-time.js';
 import { asOne } from './together.js';
 
-/** Our own client is refused at once by a dead process and gets no answer of a frozen one, long before PD notices. */
+/**
+ * Checks each store's status port. A dead process refuses Medic's client at once and a frozen one does not respond,
+ * long before PD notices.
+ */
 export const storeReachable: Invariant<TikvPicture> = {
   name: 'store-reachable',
   title: 'each store answers on its status port',
@@ -29,7 +32,10 @@ export const storeReachable: Invariant<TikvPicture> = {
   },
 };
 
-/** Clients and the other stores come by another port than we ask for its status; PD goes on calling such a store Up. */
+/**
+ * Checks the port that clients and other stores use, which is separate from the status port. PD keeps reporting a store
+ * as Up while this port is closed.
+ */
 export const storeServes: Invariant<TikvPicture> = {
   name: 'store-serves',
   title: 'each store takes connections of clients',
@@ -39,7 +45,7 @@ export const storeServes: Invariant<TikvPicture> = {
     checkEach('store-serves', picture.vitals.stores, (store): Finding => {
       const { name, clientPort, reach } = store;
       if (!clientPort.known) return unknownWithout(clientPort);
-      // One that does not answer at all is told of by `store-reachable`.
+      // A store that is not responding at all is reported by `store-reachable`.
       if (clientPort.value.kind === 'open' || (reach.known && !doesAnswer(reach.value))) return HOLDS;
       if (storeInHand(picture) === name) return HOLDS;
       const words = `${name} takes no connections of clients and other stores (${clientPortWords(clientPort.value)})`;
@@ -47,7 +53,7 @@ export const storeServes: Invariant<TikvPicture> = {
     }),
 };
 
-/** PD has fresh heartbeats of each store and nobody is removing it. */
+/** Checks that PD has fresh heartbeats from each store and that no store is being removed. */
 export const storeUp: Invariant<TikvPicture> = {
   name: 'store-up',
   title: 'PD calls each store Up',
@@ -76,7 +82,7 @@ function reachableFinding(picture: TikvPicture, store: Store): Finding {
   const { name, reach } = store;
   if (!reach.known) return findingOfGap(reach, picture);
   if (doesAnswer(reach.value)) return HOLDS;
-  // It is restarted on purpose. Should it not come back, PD stops calling it Up.
+  // The store is being restarted on purpose. If it does not come back, PD stops reporting it as Up.
   if (storeInHand(picture) === name && !isSilent(picture, store)) return HOLDS;
   return loss(store, 'high', `${name} does not answer on its status port (${reachWords(reach.value)})`);
 }
@@ -85,7 +91,7 @@ function upFinding(picture: TikvPicture, store: Store): Finding {
   const { name } = store;
   const opinion = pdOpinionOf(picture, store);
   if (opinion.kind === 'unknown') return UNKNOWN;
-  // Who belongs to a cluster of others is for PD to say, and it lets a store go only once that holds nothing.
+  // In an external cluster PD decides membership, and it drops a store only once the store is empty.
   if (opinion.kind === 'unlisted') return picture.units ? HOLDS : broken('high', `PD does not list ${name}`);
   const { state, id, regions } = opinion.store;
   const silence = silenceWords(opinion.silentMs);

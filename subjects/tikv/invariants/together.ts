@@ -4,14 +4,17 @@ import type { Store } from '../picture.js';
 interface Together {
   readonly isHit: (store: Store) => boolean;
   readonly words: (count: number) => string;
-  /** Default: critical. */
+  /** @default 'critical' */
   readonly severity?: Severity;
 }
 
-/** Fewer may go one by one. */
+/** Minimum number of affected stores that counts as one event. Fewer may have failed independently. */
 const AT_ONCE = 3;
 
-/** What hits most stores at once is one event, and none of them is its cause. */
+/**
+ * Merges violations that affect most stores at once into one cluster-wide violation, since no single store is the
+ * cause.
+ */
 export function asOne(
   check: Check,
   stores: readonly Store[],

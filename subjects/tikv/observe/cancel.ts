@@ -1,12 +1,15 @@
-/** An end of our own for something that the caller may end, too. */
+/** A cancellation handle for work that the caller's signal can also abort. */
 export interface Cancel {
   readonly signal: AbortSignal;
   cancel(): void;
-  /** Lets go of the caller's signal, which may live much longer. */
+  /** Removes the listener from the caller's signal, which may live much longer. */
   release(): void;
 }
 
-/** Not `AbortSignal.any`: Node 20 may collect a signal that only it holds, and then nothing fires. */
+/**
+ * Avoids `AbortSignal.any`. Node 20 may garbage-collect a signal that only it references, and the abort then never
+ * fires.
+ */
 export function createCancel(outer?: AbortSignal): Cancel {
   const own = new AbortController();
   const cancel = () => own.abort();

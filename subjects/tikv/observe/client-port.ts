@@ -10,7 +10,7 @@ export interface Knock {
   readonly signal?: AbortSignal;
 }
 
-/** Opens a connection and closes it again without a word. Never throws. */
+/** Opens a TCP connection and closes it without sending anything. Never throws. */
 export function knock({ address, deadlineMs, signal }: Knock): Promise<ClientPort> {
   const { host, port } = addressOf(address);
   const socket = connect({ host, port: Number(port), signal });

@@ -11,7 +11,7 @@ const Figures = z.object({
   p99Ms: z.number().nullable(),
 });
 
-/** What the clients' program of the lab tells, and any other one may. Stores are known by their addresses. */
+/** Metrics format of the lab's client program, which other programs may also serve. Stores are keyed by address. */
 const Report = z.object({
   regions: z.object({ served: z.number(), failed: z.number() }),
   errors: z.record(z.string(), z.number()),
@@ -21,23 +21,23 @@ const Report = z.object({
 type Report = z.infer<typeof Report>;
 
 export interface ClientsWatchOptions {
-  /** Origin of whoever tells how clients are served. */
+  /** Origin of the client metrics endpoint. */
   readonly url: string;
   readonly everyMs: number;
   readonly requestMs: number;
   readonly clock: () => number;
 }
 
-/** Names a store by its address; `null`: a stranger. */
+/** Resolves an address to a store name. Returns `null` for an unknown address. */
 export type StoreAt = (address: string) => string | null;
 
-/** What clients of a cluster say of it. */
+/** Source of the latest client metrics for a cluster. */
 export interface ClientsWatch {
   reading(storeAt: StoreAt): { readonly probe: Reading<Probe>; readonly clients: Reading<Clients> };
   close(): void;
 }
 
-/** Asks again and again in the background of the samples. */
+/** Polls the client metrics in the background, independently of samples. */
 export function watchClients({ url, everyMs, requestMs, clock }: ClientsWatchOptions): ClientsWatch {
   const source = `clients at ${url}`;
   let last: Reading<Report> = gap('clients were not asked yet', { at: instant(clock()), source });
@@ -78,7 +78,7 @@ const clientsOf = ({ stores }: Report, storeAt: StoreAt): Clients =>
     }),
   );
 
-/** The same in the words of our own probe. */
+/** Converts the client report to the format of Medic's own probe. */
 function probeOf(report: Report, storeAt: StoreAt): Probe {
   const stores = Object.entries(clientsOf(report, storeAt));
   const worst = (pick: (now: z.infer<typeof Figures>) => number | null) => {

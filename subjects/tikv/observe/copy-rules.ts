@@ -4,10 +4,13 @@ import { type PdReader, readPd } from './pd-readings.js';
 import { replicationSchema, rulesSchema } from './pd-schemas.js';
 import { remembered, type TierLook } from './remembered.js';
 
-/** People change them seldom, and TiDB has a rule for each table with a replica in TiFlash. */
+/**
+ * Polling interval for placement rules. They rarely change, and there can be many, because TiDB has one for each table
+ * with a TiFlash replica.
+ */
 const EVERY_MS = 60_000;
 
-/** What PD is told about copies. */
+/** Creates the cached query for PD's replication settings and placement rules. */
 export const createCopyRulesLook = (reader: PdReader): TierLook<Reading<CopyRules>> =>
   remembered({
     look: (signal) => lookAtRules(reader, signal),
@@ -22,7 +25,7 @@ async function lookAtRules(reader: PdReader, signal?: AbortSignal): Promise<Read
     readPd(reader, { path: '/pd/api/v1/config/rules', schema: rulesSchema, signal }),
   ]);
   const voting = rules.known ? rules.value.filter(({ role }) => role !== 'learner') : [];
-  // PD refuses the question while placement rules are switched off.
+  // PD rejects the rules request while placement rules are disabled.
   if (voting.length === 0)
     return mapReading(replication, (config) => ({
       fewestVoters: config['max-replicas'],
@@ -35,7 +38,7 @@ async function lookAtRules(reader: PdReader, signal?: AbortSignal): Promise<Read
 
 type Rule = ReturnType<typeof rulesSchema.parse>[number];
 
-/** Rules of one group for one range add up. */
+/** Returns the minimum and maximum voter counts. Rules with the same group and key range are summed. */
 function votersOf(rules: readonly Rule[]): Pick<CopyRules, 'fewestVoters' | 'mostVoters'> {
   const counts = new Map<string, number>();
   for (const { group_id, start_key, end_key, count } of rules) {
@@ -45,7 +48,7 @@ function votersOf(rules: readonly Rule[]): Pick<CopyRules, 'fewestVoters' | 'mos
   return { fewestVoters: Math.min(...counts.values()), mostVoters: Math.max(...counts.values()) };
 }
 
-/** A follower votes and never leads. */
+/** Returns the distinct label constraints of the rules that allow leaders. A follower votes but never leads. */
 function leading(rules: readonly Rule[]): readonly (readonly LabelConstraint[])[] {
   const sets = rules
     .filter(({ role }) => role !== 'follower')

@@ -7,16 +7,16 @@ import { createPdClient } from './pd-client.js';
 import { doorsTo } from './pd-doors.js';
 import { type PdReader, readPd } from './pd-readings.js';
 
-/** What is known of a cluster before anything of it was found. */
+/** Information about a cluster that is available before discovery. */
 export interface DiscoverOptions {
-  /** Origins of some members of PD. */
+  /** Origins of one or more PD members. */
   readonly endpoints: readonly string[];
   readonly access: () => HttpAccess;
   readonly requestMs: number;
   readonly clock: () => number;
-  /** Names of hosts by their address, for the names of stores. */
+  /** Host names by address, used to name stores. */
   readonly hostNames: ReadonlyMap<string, string>;
-  /** Who was there before: asked when no endpoint answers, and its stores keep their names. */
+  /** The previous inventory. Its PD members are queried if no endpoint responds, and its stores keep their names. */
   readonly before?: TikvInventory;
 }
 
@@ -24,7 +24,7 @@ export interface DiscoverOptions {
 export interface Discovered {
   readonly clusterId: string;
   readonly inventory: TikvInventory;
-  /** Of PD and of the stores, each once: `v8.5.5`. */
+  /** Distinct versions of PD and of the stores, such as `v8.5.5`. */
   readonly versions: { readonly pd: readonly string[]; readonly stores: readonly string[] };
 }
 
@@ -55,7 +55,9 @@ const storesSchema = z.object({
   ),
 });
 
-/** Asks PD who is there: two requests. A gap says why PD could not be read. */
+/**
+ * Fetches the members and stores from PD in two requests. If PD cannot be read, the missing reading gives the reason.
+ */
 export async function discover(options: DiscoverOptions): Promise<Reading<Discovered>> {
   const { endpoints, access, requestMs, clock, hostNames, before } = options;
   const pd = createPdClient({ endpoints: doorsTo(before?.pd ?? [], endpoints), requestMs, access });
@@ -77,7 +79,7 @@ export async function discover(options: DiscoverOptions): Promise<Reading<Discov
   return { ...members, value: { clusterId: members.value.header.cluster_id, inventory, versions } };
 }
 
-/** Before PD has said anything: its endpoints stand for its members, and there are no stores. */
+/** Returns the inventory to use before PD has responded. It lists the endpoints as members and has no stores. */
 export const unseenInventory = (endpoints: readonly string[]): TikvInventory => ({
   subject: 'tikv',
   pd: asMembers(endpoints),
@@ -88,8 +90,8 @@ const asMembers = (endpoints: readonly string[]) =>
   endpoints.map((clientUrl) => ({ name: new URL(clientUrl).host, clientUrl }));
 
 /**
- * An endpoint that we were given is known to be open to us; what a member advertises may be an address of an inner network, or
- * of nobody.
+ * Builds a member entry, preferring a configured endpoint because it is known to be reachable. An advertised address
+ * may be internal or unusable.
  */
 function memberOf(
   { name, client_urls, peer_urls }: z.infer<typeof membersSchema>['members'][number],
@@ -98,7 +100,7 @@ function memberOf(
   const [peer] = originsOf(peer_urls);
   const urls = originsOf(client_urls).map((url) => [peer, endpoints[0]].reduce(openedBy, url));
   const clientUrl = urls.find((url) => endpoints.includes(url)) ?? urls[0];
-  // A member without a name was added and never started.
+  // A member without a name was added but never started.
   return name && clientUrl ? [{ name, clientUrl }] : [];
 }
 
@@ -111,8 +113,9 @@ const openedBy = (url: string, node: string | undefined): string =>
 type Listed = z.infer<typeof storesSchema>['stores'][number]['store'];
 
 /**
- * Stores by their ids. One whose host was lost for good may stand beside its successor at the same address: the name belongs to
- * whoever had it, then to the one that lives; the other is called by its id.
+ * Builds one entry per store ID. A store whose host was permanently lost may be listed at the same address as its
+ * replacement. The name goes to the store that already had it, or else to the one that is Up. The other store is named
+ * by its ID.
  */
 function storesOf(
   listed: readonly Listed[],
@@ -141,7 +144,7 @@ function storesOf(
     .sort((a, b) => a.name.localeCompare(b.name));
 }
 
-/** TiFlash labels itself so (`tiflash_compute` where it keeps no data). */
+/** Detects TiFlash by its `engine` label, which is `tiflash_compute` on nodes that store no data. */
 const isTiflash = ({ labels }: Listed): boolean =>
   labels?.some(({ key, value }) => key === 'engine' && value.startsWith('tiflash')) ?? false;
 

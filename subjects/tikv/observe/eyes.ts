@@ -30,38 +30,44 @@ import { createTrendWatch } from './trend-watch.js';
 
 export interface TikvEyesOptions {
   readonly inventory: TikvInventory;
-  /** The ID that PD is expected to report. Absent: any. */
+  /** The cluster ID that PD is expected to report. If omitted, any ID is accepted. */
   readonly clusterId?: string;
   readonly profile: Profile;
-  /** The word of the hosts on the nodes of these `units`, else on all. `tier`: of the picture that it is for. */
+  /**
+   * Fetches the process status of the nodes in `units` from their hosts, or of all nodes if `units` is omitted. `tier`
+   * is the tier of the cluster state being collected.
+   */
   readonly askHosts: (tier: Tier, signal?: AbortSignal, units?: readonly Service[]) => Promise<StatusOf>;
-  /** What stands in the way on the hosts, for tickets; see `TikvPicture.hosts`. Absent: they are not asked. */
+  /**
+   * Inspects the hosts for faults, for use in tickets. See `TikvPicture.hosts`. If omitted, hosts are not inspected.
+   */
   readonly lookOnHosts?: (units: readonly Service[], signal?: AbortSignal) => Promise<TikvPicture['hosts']>;
-  /** What runs the nodes; see `TikvPicture.units`. */
+  /** The services that run the nodes. See `TikvPicture.units`. */
   readonly units?: readonly Service[];
-  /** Works on its own; its owner starts and closes it. */
+  /** Probe that runs in the background. Its owner starts and closes it. */
   readonly probe: { reading(): Reading<Probe> };
-  /** The same for clients that tell how they are served. Absent: nobody does. */
+  /** Source of client metrics, which also runs in the background. Omitted if there is none. */
   readonly clients?: { reading(): Reading<Clients> };
-  /** Epoch ms. */
+  /** Returns the current time in epoch milliseconds. */
   readonly clock: () => number;
-  /** How PD and the status ports are talked to. Absent: plain HTTP. */
+  /** Returns the credentials for PD and the status ports. If omitted, plain HTTP is used. */
   readonly access?: () => HttpAccess;
-  /** For a cluster that others live from; see `gentlenessOf`. Absent: as for a lab of our own. */
+  /** Polling limits for a production cluster. See `gentlenessOf`. If omitted, the cluster is polled like a lab. */
   readonly gently?: Gentleness;
-  /** Which ports have answered before. Absent: each is meant for us. */
+  /** Tracks which ports have responded before. If omitted, every port is assumed to be reachable. */
   readonly ports?: PortMemory;
-  /** The cluster runs on this machine, too: what makes Medic late makes it late. */
+  /** Set if the cluster runs on the same machine as Medic, so load that delays Medic also delays the cluster. */
   readonly isBeside?: true;
   /** See `OpenDeps`. */
   readonly isAsked?: true;
-  /** How busy this machine is; closed with the eyes. Absent: measured. */
+  /** Measures how overloaded this machine is. Closed together with the observer. If omitted, a new one is started. */
   readonly slowdown?: SlowdownWatch;
 }
 
 /**
- * Looks at a TiKV cluster. Everything is asked in parallel, so that a look takes one deadline at worst. It remembers who
- * led PD and how scores and leader counts moved, and should therefore live as long as its process.
+ * Creates the observer for a TiKV cluster. Queries run in parallel, so an observation takes at most one timeout. The
+ * observer remembers the PD leader and the history of scores and leader counts, so it should live as long as its
+ * process.
  */
 export function createTikvEyes(options: TikvEyesOptions): SubjectEyes<TikvPicture> {
   const {
@@ -162,7 +168,7 @@ interface PlacementFacts {
   readonly seen: Seen;
 }
 
-/** Regions name stores by id; without the list of stores they name nobody. */
+/** Builds the region placement. Regions refer to stores by ID, so the result is unknown without the store list. */
 function whoHoldsWhat({ held, stores, names, seen }: PlacementFacts): Reading<Placement> {
   if (held === null) return gap('not asked for', seen);
   if (!stores.known) return stores;

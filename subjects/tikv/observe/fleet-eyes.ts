@@ -5,7 +5,7 @@ import type { TikvPicture } from '../picture.js';
 import type { Discovered } from './discover.js';
 import { createPortMemory, type PortMemory } from './port-memory.js';
 
-/** What was found of a cluster; `clusterId` null: nothing yet. */
+/** The discovered identity and members of a cluster. `clusterId` is `null` until the first discovery. */
 export interface Found {
   readonly clusterId: string | null;
   readonly inventory: TikvInventory;
@@ -13,34 +13,34 @@ export interface Found {
 
 export interface FleetEyesOptions {
   readonly first: Found;
-  /** `before`: who was there until now. */
+  /** Discovers the current members. `before` is the previous inventory. */
   readonly discover: (before: TikvInventory) => Promise<Reading<Discovered>>;
-  /** `ports`: what is known of them, for as long as the cluster is watched. */
+  /** Opens an observer for an inventory. `ports` is kept for as long as the cluster is monitored. */
   readonly openEyes: (
     inventory: TikvInventory,
     ports: PortMemory,
     clusterId: string | null,
   ) => SubjectEyes<TikvPicture>;
-  /** Told of every new inventory. */
+  /** Called with each new inventory. */
   readonly onFound: (found: Found) => Promise<void>;
-  /** Told in words why another cluster at the old address is not taken for ours. */
+  /** Called with an explanation when a different cluster responds at the old address and is not adopted. */
   readonly warn: (why: string) => void;
-  /** Epoch ms. */
+  /** Returns the current time in epoch milliseconds. */
   readonly clock: () => number;
-  /** Time between two discoveries, at least. */
+  /** Minimum time between discoveries. */
   readonly everyMs: number;
 }
 
-/** Eyes on a cluster whose members come and go. */
+/** Observer for a cluster whose membership changes. */
 export interface FleetEyes extends SubjectEyes<TikvPicture> {
   inventory(): TikvInventory;
-  /** What was seen last; `null`: nothing yet. */
+  /** Returns the latest cluster state, or `null` if there is none yet. */
   last(): TikvPicture | null;
 }
 
 /**
- * Looks at a cluster, and asks PD anew who is there when a picture shows somebody that it does not know, or misses somebody
- * that it does. What was remembered of scores and leaders begins again then, as after any change of a cluster.
+ * Creates an observer that rediscovers the members from PD when the cluster state shows an unknown node or lacks a
+ * known one. A membership change resets the history of scores and leaders.
  */
 export function createFleetEyes(options: FleetEyesOptions): FleetEyes {
   const { first, discover, openEyes, onFound, warn, clock, everyMs } = options;
@@ -83,7 +83,10 @@ export function createFleetEyes(options: FleetEyesOptions): FleetEyes {
   };
 }
 
-/** Only PD knows one of these stores, it does not know one of ours or at another address, or its members are others. */
+/**
+ * Checks whether PD disagrees with the inventory. It does if it lists an unknown store, omits a known one, reports a
+ * different store address, or has different members.
+ */
 function differs({ vitals }: TikvPicture, { pd, stores }: TikvInventory): boolean {
   const ours = new Map(stores.map(({ name, address }) => [name, address]));
   const isOther = vitals.stores.some(({ name, pd: told }) => {

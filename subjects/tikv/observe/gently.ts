@@ -1,57 +1,71 @@
 import { PROFILES, type Profile } from '../profiles.js';
 
-/** How a cluster is looked at that others live from: little is asked of its PD, whatever state it is in. */
+/** Polling limits for production clusters. They keep the load on PD low, whatever state it is in. */
 export interface Gentleness {
-  /** How long an answer about what changes slowly stands: counts of regions, orders to PD, starts of its members. */
+  /** Cache lifetime for data that changes slowly: region counts, scheduler configuration and PD member start times. */
   readonly everyMs: number;
-  /** Origins that people named as open to us: there, silence is a sign from the first look on. */
+  /** Origins that an operator configured as reachable. A lack of response from them is a signal from the first poll. */
   readonly endpoints: readonly string[];
-  /** How long the good answer of a store's port stands for a sample. */
+  /** Time for which samples reuse a successful response from a store's port. */
   readonly portsMs: number;
 }
 
-/** Requests to PD, over all its members, that the samples may make in a second. */
+/** Maximum requests per second that samples may send to PD, across all its members. */
 export const PD_REQUESTS_PER_SECOND = 2;
 
-/** The same over all clusters that one Medic watches, as long as it leaves each what its quick questions need. */
+/**
+ * Maximum requests per second across all clusters that one Medic monitors. Each cluster still gets the requests that
+ * every sample needs.
+ */
 const REQUESTS_PER_SECOND = 200;
 
-/** Room for what is asked once a minute, or twice because a member did not answer in its share of the time. */
+/**
+ * Leaves headroom for once-a-minute requests, and for repeats when a member does not respond within its share of the
+ * timeout.
+ */
 const SHARE = 0.93;
 const LONGEST_MS = 300_000;
 
-/** Asked in each sample: health of each member, the list of members, the stores. */
+/** Requests in every sample: the health of each member, the member list and the store list. */
 const quickRequests = (members: number): number => members + 2;
-/** Asked now and then: the start of each member; the number of regions, three orders. */
+/** Occasional requests: each member's start time, the region count and three for the scheduler configuration. */
 const slowRequests = (members: number): number => members + 4;
 
-/** So many stores are looked at in one sample; PD tells of a dead one as soon as the others' turn does. */
+/**
+ * Number of stores whose ports are checked in one sample. PD reports a dead store as quickly as checking the rest in
+ * rotation would.
+ */
 const STORES_PER_SAMPLE = 60;
-/** The same over all clusters that one Medic watches. */
+/** Number of stores checked per sample across all clusters that one Medic monitors. */
 const ALL_STORES_PER_SAMPLE = 750;
 
 export interface GroupSize {
   readonly members: number;
-  /** Absent: few. */
+  /** If omitted, the cluster is assumed to have few stores. */
   readonly stores?: number;
-  /** Clusters that are watched by the same process. Absent: it alone. */
+  /**
+   * Number of clusters that the same process monitors.
+   *
+   * @default 1
+   */
   readonly clusters?: number;
   readonly endpoints: readonly string[];
 }
 
 /**
- * Keeps the samples of a group of `members` below {@link PD_REQUESTS_PER_SECOND}; a group of up to seven can be. One of many
- * clusters is asked less of what changes slowly, and its stores take turns: together they would keep this process from everything else.
+ * Computes polling limits that keep samples below {@link PD_REQUESTS_PER_SECOND}, which is possible for up to seven PD
+ * members. With many clusters, slowly changing data is fetched less often and stores are checked in rotation, so that
+ * polling does not starve the rest of the process.
  */
 export function gentlenessOf(
   { watch: { sampleMs } }: Profile,
   { members, stores = 0, clusters = 1, endpoints }: GroupSize,
 ): Gentleness {
   const perSecond = Math.min(PD_REQUESTS_PER_SECOND, REQUESTS_PER_SECOND / clusters);
-  // A faster profile asks the same in each sample: its cluster lives faster, too.
+  // A faster profile makes the same requests per sample, because its cluster also runs faster.
   const left = (SHARE * perSecond * PROFILES.real.watch.sampleMs) / 1_000 - quickRequests(members);
   const samples = left <= 0 ? Number.POSITIVE_INFINITY : Math.ceil(slowRequests(members) / left);
-  // Half a sample less: a sample that comes a moment early is the one that was meant.
+  // Subtract half a sample so that a sample that arrives slightly early still refreshes the data.
   const everyMs = Math.min(LONGEST_MS, (samples - 0.5) * sampleMs);
   const turns = Math.max(stores / STORES_PER_SAMPLE, (clusters * stores) / ALL_STORES_PER_SAMPLE);
   return { everyMs, endpoints, portsMs: Math.floor(turns) * sampleMs };

@@ -6,18 +6,20 @@ import { type PdReader, readPd } from './pd-readings.js';
 import { type PdRegions, type PdStoreEntry, type PdStores, regionsSchema } from './pd-schemas.js';
 import { listRegions } from './region-pages.js';
 
-/** Regions that were listed, and why the others need not be; absent: there are none. */
+/**
+ * The regions that were listed, and the reason why the rest did not need to be. `others` is omitted if all were listed.
+ */
 export interface HeldRegions {
   readonly list: PdRegions;
   readonly others?:
     | { readonly kind: 'at-full-strength'; readonly count: number; readonly voters: number }
-    /** By its id. */
+    /** `store` is the store ID. */
     | { readonly kind: 'elsewhere'; readonly store: string };
 }
 
 export interface HeldLook {
   readonly reader: PdReader;
-  /** Of PD's leader; `null`: it did not tell. */
+  /** Version of the PD leader, or `null` if it reported none. */
   readonly version: string | null;
   readonly stores: Reading<PdStores>;
   readonly regions: Regions;
@@ -25,19 +27,20 @@ export interface HeldLook {
   readonly signal?: AbortSignal;
 }
 
-/** So many regions are listed whatever state the stores are in. */
+/** Up to this many regions, all are listed regardless of store state. */
 const LISTED = 5_000;
 const LISTED_WITHIN_MS = 3_000;
 /**
- * PD has no pages of what a check finds, nor of one store. It writes and we read 10,000 regions, 5 MB, in 0.3 s: with so many a
- * ruling still takes less than a second.
+ * Maximum number of regions in one response. PD does not paginate region checks or the regions of a store. Transferring
+ * 10,000 regions (5 MB) takes 0.3 s, so at this limit a policy decision still takes under a second.
  */
 const MOST_IN_ONE_ANSWER = 20_000;
 
 /**
- * Who holds what, as far as a ruling needs it. A large cluster is not listed: while every store that votes is Up, counts prove all
- * regions but those with a peer amiss. Beside one that is not they do so while nothing else is amiss, then its own regions decide;
- * beside two nothing is taken away.
+ * Fetches as much region placement as a policy decision needs. A large cluster is not listed in full:
+ * - If every voting store is Up, only regions with an unhealthy peer are listed, and counts verify the rest.
+ * - If one store is not Up, counts suffice while nothing else is unhealthy. Otherwise that store's regions are listed.
+ * - If two or more are not Up, placement is unknown and no store may be taken out of service.
  */
 export async function lookAtHeld(look: HeldLook): Promise<Reading<HeldRegions>> {
   const { reader, version, stores, regions, signal } = look;
@@ -63,8 +66,8 @@ const votes = ({ labels }: PdStoreEntry['store']): boolean =>
   !(labels ?? []).some(({ key, value }) => key === 'engine' && value.startsWith('tiflash'));
 
 /**
- * Does every region have all its copies, each of them current, but for those on the store that is not Up? PD counts those as amiss
- * only after ten minutes; until then no list is needed.
+ * Checks whether all replicas are present and up to date, apart from those on the store that is not Up. PD counts those
+ * as unhealthy only after ten minutes, and until then no list is needed.
  */
 function isAllThatIsAmiss({ store: lost }: PdStoreEntry, { regions }: HeldLook, { stores }: PdStores): boolean {
   const isNone = (count: Reading<number>) => factOf(count) === 0;
@@ -72,7 +75,7 @@ function isAllThatIsAmiss({ store: lost }: PdStoreEntry, { regions }: HeldLook, 
   return isCurrent && isNone(regions.downPeer) && isNone(regions.missingPeer);
 }
 
-/** All but those that are listed. */
+/** Reports every region that is not in `list` as fully replicated. */
 function atFullStrength(
   { regions: { total }, scheduling }: HeldLook,
   list: readonly PdRegions['regions'][number][] = [],
@@ -86,10 +89,10 @@ function atFullStrength(
   }));
 }
 
-/** What a check of PD finds, by the count that tells whether there is any. */
+/** Maps each count of unhealthy regions to the PD check that lists them. */
 const CHECKS = { pendingPeer: 'pending-peer', downPeer: 'down-peer', missingPeer: 'miss-peer' } as const;
 
-/** Those with a peer amiss are listed, and all others are at full strength. */
+/** Lists the regions with an unhealthy peer and reports all others as fully replicated. */
 async function allButAmiss(look: HeldLook, { stores }: PdStores): Promise<Reading<HeldRegions>> {
   const { reader, regions, signal } = look;
   const { total } = regions;
@@ -98,7 +101,7 @@ async function allButAmiss(look: HeldLook, { stores }: PdStores): Promise<Readin
     const found = regions[kind];
     if (!found.known) return found;
     if (found.value === 0) continue;
-    // PD's list of the pending has those of replicas that move, too.
+    // PD's pending-peer list also includes replicas that are being moved.
     const pending = stores.reduce((sum, { status }) => sum + status.pending_peer_count, 0);
     const length = Math.max(found.value, kind === 'pendingPeer' ? pending : 0);
     if (length > MOST_IN_ONE_ANSWER)
@@ -117,7 +120,7 @@ async function allButAmiss(look: HeldLook, { stores }: PdStores): Promise<Readin
   return atFullStrength(look, [...amiss.values()]);
 }
 
-/** Of the one store that is not Up: what takes it away touches no others. */
+/** Lists the regions of the one store that is not Up. Taking that store out of service affects no other regions. */
 async function regionsOf({ store, status }: PdStoreEntry, { reader, signal }: HeldLook): Promise<Reading<HeldRegions>> {
   if (status.region_count > MOST_IN_ONE_ANSWER) {
     const why = `the ${status.region_count} regions of store ${store.id}, which is ${store.state_name}, are too many`;

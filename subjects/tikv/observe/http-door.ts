@@ -13,7 +13,7 @@ export interface HttpDoorOptions {
   readonly access?: () => HttpAccess;
 }
 
-/** Carries out the calls of looks and steps; the address comes from the inventory. Never throws. */
+/** Creates the HTTP client for queries and repair steps. Addresses come from the inventory. The client never throws. */
 export function createHttpDoor({ inventory, pd, requestMs, access }: HttpDoorOptions) {
   return async function http(call: HttpCall, signal?: AbortSignal): Promise<HttpAnswer> {
     if (call.api === 'pd') return askPd(pd, call, signal);

@@ -11,16 +11,19 @@ import { gunzip } from 'node:zlib';
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import { responsiveNow, startTimeout } from '../../../src/host/responsive-clock.js';
 
-/** How we show who we are, and know who answers; PEM texts. Absent parts: the system's CAs, no certificate, no header. */
+/**
+ * Credentials and trust settings, with certificates and keys as PEM text. The defaults are the system CAs, no client
+ * certificate and no authorization header.
+ */
 export interface HttpAccess {
   readonly tls?: {
     readonly ca?: string;
     readonly cert?: string;
     readonly key?: string;
-    /** Expected in the certificate instead of the host of the address. */
+    /** Name to expect in the server certificate instead of the address's host. */
     readonly servername?: string;
   };
-  /** Sent as `Authorization: Bearer`, never in the clear over a network. */
+  /** Sent as `Authorization: Bearer`, and never over an unencrypted network connection. */
   readonly token?: string;
 }
 
@@ -32,33 +35,35 @@ export interface HttpAsk {
   readonly method: HttpCall['method'];
   readonly path: string;
   readonly body?: string;
-  /** From the first byte of the connection to the last of the answer. */
+  /** Timeout for the whole exchange, from connecting to the last byte of the response. */
   readonly deadlineMs: number;
   readonly signal?: AbortSignal;
 }
 
-/** An answer of any status, or what happened instead. No answer is never an empty answer. */
+/**
+ * A response with any status, or the reason why there was none. A missing response is never reported as an empty one.
+ */
 export type HttpOutcome =
   | {
       readonly kind: 'answered';
       readonly status: number;
       readonly body: string;
       readonly ms: number;
-      /** The `Date` of whoever answered, whole seconds; absent: it sent none. */
+      /** The response's `Date` header, which has a resolution of one second. Omitted if the server sent none. */
       readonly date?: string;
     }
   | { readonly kind: 'refused'; readonly why: string }
-  /** `connected`: a process (or its kernel) took the connection and then said nothing. */
+  /** `connected` is true if a process (or its kernel) accepted the connection and then sent nothing. */
   | { readonly kind: 'silent'; readonly why: string; readonly afterMs: number; readonly connected: boolean }
   | { readonly kind: 'broken'; readonly why: string };
 
-/** Beyond this the rest of an answer is not read; the metrics of a large PD are the largest thing asked for. */
+/** Maximum response size. The largest response that Medic requests is the metrics of a large PD. */
 const MAX_BODY_BYTES = 64 * 1024 * 1024;
 const unpack = promisify(gunzip);
 
 /**
- * Asks once, over a connection of its own: a kept connection would hide that a port refuses new ones, and its end would
- * look like a failure of the next request. Never throws.
+ * Sends one request over a new connection. A reused connection would hide that a port refuses new ones, and its closing
+ * would look like a failure of the next request. Never throws.
  */
 export async function askHttp(ask: HttpAsk): Promise<HttpOutcome> {
   const startedAt = responsiveNow();
@@ -86,7 +91,10 @@ interface Answer {
   readonly bytes: Buffer;
 }
 
-/** Hundreds of clusters are asked some times a second each: Node's own client takes half the time of one with more to offer. */
+/**
+ * Uses Node's built-in client, which takes half the time of a fuller-featured one. This matters when hundreds of
+ * clusters each get several requests per second.
+ */
 function exchange(ask: HttpAsk, wire: Wire): Promise<Answer> {
   const { origin, path, method, body, deadlineMs, signal, access } = ask;
   return new Promise((resolve, reject) => {
@@ -114,7 +122,7 @@ function exchange(ask: HttpAsk, wire: Wire): Promise<Answer> {
         wire.connected = true;
       }),
     );
-    // More than one may come; only the first counts.
+    // A request can emit several errors. Only the first counts.
     request.on('error', failed);
     request.once('response', (response) => void readAll(response).then(answered, failed));
     request.end(body);
@@ -134,7 +142,10 @@ async function readAll(response: IncomingMessage): Promise<Answer> {
 
 const LOOPBACK = ['127.0.0.1', 'localhost', '[::1]'];
 
-/** An address may come from somebody else than the person who gave the token. */
+/**
+ * Checks whether the token can be sent safely to this origin. The address may not come from the operator who supplied
+ * the token.
+ */
 function isPrivate(origin: string): boolean {
   const { protocol, hostname } = new URL(origin);
   return protocol === 'https:' || LOOPBACK.includes(hostname);
@@ -165,8 +176,8 @@ function since(start: number): number {
 }
 
 /**
- * Where a store's status port is reached. TiKV serves it over TLS with the certificates of the cluster as soon as there are
- * some; a token is for a proxy in front of PD and no business of the stores.
+ * Returns the origin and credentials for a store's status port. If the cluster has certificates, TiKV serves the port
+ * over TLS with them. The token is meant for a proxy in front of PD and is not sent to stores.
  */
 export const statusDoor = (address: string, access: HttpAccess = {}): Pick<HttpAsk, 'origin' | 'access'> =>
   access.tls ? { origin: `https://${address}`, access: { tls: access.tls } } : { origin: `http://${address}` };

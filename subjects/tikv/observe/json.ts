@@ -1,13 +1,13 @@
-/** A long integer that is a value, or looks like one inside of a text. */
+/** Matches a long integer value, or text inside a string that looks like one. */
 const LONG = /(^|[:[,])(\s*)(-?\d{16,})(?=\s*(?:$|[,}\]]))/g;
 const TEXT_OR_LONG = /"(?:[^"\\]|\\.)*"|(?<![\d.eE+-])-?\d{16,}(?![\d.eE])/g;
 
 /**
- * Parses PD's JSON without harming its 64-bit ids: an integer beyond 2^53 (`member_id`, `cluster_id`, `last_heartbeat` in
- * ns) stays the decimal text it was, every other number is a number. Ten times as fast as a parser of our own: lists of stores
- * and regions are long.
+ * Parses PD's JSON without losing precision in 64-bit IDs. Integers above 2^53 (`member_id`, `cluster_id`,
+ * `last_heartbeat` in ns) become decimal strings, and other numbers stay numbers. This is ten times as fast as a custom
+ * parser, which matters for long store and region lists.
  *
- * @throws SyntaxError when it is no JSON
+ * @throws SyntaxError if the text is not JSON.
  */
 export function parseLossless(text: string): unknown {
   const quoted = text.replace(
@@ -17,7 +17,8 @@ export function parseLossless(text: string): unknown {
   try {
     return JSON.parse(quoted);
   } catch {
-    // Quotes inside of a text end it before a digit, which is never JSON. Then each text is told apart, which takes longer.
+    // Quotes inserted inside a string end it just before a digit, which is never valid JSON. Fall back to the slower
+    // pattern that skips strings.
     return JSON.parse(text.replace(TEXT_OR_LONG, (found) => (found.startsWith('"') ? found : asText(found))));
   }
 }

@@ -3,14 +3,17 @@ import { factOf, mapReading, type Reading } from '../../../src/domain/monitor/re
 import type { PdLeadership, PdMember } from '../picture.js';
 import type { PdMembers } from './pd-schemas.js';
 
-/** Which process led PD, and since when we know it. */
+/** The process that last led PD, and when Medic first saw it lead. */
 export interface LeaderMemory {
   readonly leader: string;
-  /** Start of that process; `null` when it was never told. */
+  /** Start time of that process, or `null` if it was never reported. */
   readonly startedAt: Instant | null;
   readonly seenSince: Instant;
   readonly seenBy: PdLeadership['seenBy'];
-  /** PD was seen without a quorum: the next leader, even the same one, begins with an empty memory. */
+  /**
+   * True if PD was seen without a quorum. The next leader then starts with empty in-memory state, even if it is the
+   * same member.
+   */
   readonly lost: boolean;
 }
 
@@ -21,8 +24,9 @@ export interface LeaderSeen {
 }
 
 /**
- * A PD leader that is new, was restarted or had lost its leadership has an empty memory: it shows every store as
- * Disconnected and, after a cold start, no region leaders, until the next heartbeats. Medic has to remember for it.
+ * Tracks when the current PD leader took over. A leader that is new, restarted or re-elected has empty in-memory state.
+ * Until the next heartbeats it shows every store as Disconnected and, after a cold start, no region leaders. Medic has
+ * to account for this itself.
  */
 export function rememberLeader(memory: LeaderMemory | null, { at, leader, startedAt }: LeaderSeen): LeaderMemory {
   if (memory === null) return { leader, startedAt, seenSince: at, seenBy: 'first-look', lost: false };
@@ -32,7 +36,7 @@ export function rememberLeader(memory: LeaderMemory | null, { at, leader, starte
   return { ...memory, startedAt: startedAt ?? memory.startedAt };
 }
 
-/** Turns PD's answers into leadership with a memory. One per process. */
+/** Creates a stateful function that turns PD's member list into leadership with history. Create one per process. */
 export function createLeaderWatch(): (
   answer: Reading<PdMembers>,
   members: readonly Pick<PdMember, 'name' | 'startedAt' | 'quorum'>[],

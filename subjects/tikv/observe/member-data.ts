@@ -6,10 +6,10 @@ import type { Service } from '../../shared/processes/manager.js';
 type Look = Pick<ProcessLook, 'hosts' | 'timeoutMs' | 'signal'>;
 
 const MAX_BYTES = 256 * 1024;
-/** What a host tells becomes a word of the next command line. */
+/** Matches a safe absolute path. Paths that a host returns are inserted into the next command line. */
 const PLAIN = /^(\/[\w@+][\w@+.-]*)+\/?$/;
 
-/** Adds to the status of each PD member whose unit has ended whether its data is there, where its host lets that be found out. */
+/** Adds `hasData` to the status of each PD member whose unit has exited, if that can be determined on its host. */
 export async function withMemberData(statusOf: StatusOf, members: readonly Service[], look: Look): Promise<StatusOf> {
   const ended = members.filter(({ node, engine }) => !engine && factOf(statusOf(node))?.state === 'exited');
   const found = new Map(await Promise.all(ended.map(async (one) => [one.node, await hasLog(one, look)] as const)));
@@ -19,28 +19,34 @@ export async function withMemberData(statusOf: StatusOf, members: readonly Servi
   };
 }
 
-/** Whether the folder that its next start would use holds a write-ahead log of Raft; `undefined`: that cannot be told. */
+/**
+ * Checks whether the data directory that the next start would use contains a Raft write-ahead log. Returns `undefined`
+ * if this cannot be determined.
+ */
 async function hasLog(service: Service, { hosts, timeoutMs, signal }: Look): Promise<boolean | undefined> {
   const host = hosts.get(service.host);
   if (!host) return undefined;
   const run = (command: string) => collect(host, { command, timeoutMs, maxBytes: MAX_BYTES }, signal);
   const { output: start } = await run(`systemctl ${service.systemd ? '--user ' : ''}show ${service.name} -p ExecStart`);
-  // TiUP's units start a script, which has the options.
+  // TiUP's units start a script, which contains the options.
   const script = start.split(/[\s'"=]+/).find((word) => word.endsWith('.sh') && PLAIN.test(word));
   const folder = dataFolderIn(script ? `${start}\n${(await run(`cat ${script}`)).output}` : start);
   if (folder === null) return undefined;
-  // etcd shows its log to its own user alone.
+  // Only the user that runs etcd can list its log.
   for (const asWhom of service.sudo ? ['', 'sudo -n '] : ['']) {
     const { outcome, output } = await run(`LC_ALL=C ${asWhom}ls -R ${folder}`);
     if (/^\S+\.wal$/m.test(output)) return true;
     if (output.includes(`'${folder}': No such file`)) return false;
-    // `ls` follows no link, behind which the log may be.
+    // `ls` does not follow symlinks, and the log may be behind one.
     if (outcome.exitCode === 0) return /^(member|wal)$/m.test(output) && !output.includes('/wal:') ? undefined : false;
   }
   return undefined;
 }
 
-/** `null`: none or several are named, it is no plain path, or this start would throw away who the other members are. */
+/**
+ * Extracts the data directory from the start options. Returns `null` if there is not exactly one, if it is not a plain
+ * path, or if the start would discard the cluster membership.
+ */
 function dataFolderIn(text: string): string | null {
   const options = text.replaceAll(/(^|\s)#.*$/gm, '');
   const named = [...options.matchAll(/\s--?data-dir[= ]+(\S+)/g)];

@@ -3,22 +3,22 @@ import type { ProcessStatus } from '../../shared/processes/status.js';
 import { isFailing, troubleOfClients } from '../picture/clients.js';
 import type { Clients, Vitals } from '../picture.js';
 
-/** Lost time from this share of the deadline on makes silence worthless as a sign. */
+/** If Medic stalls for at least this fraction of the request timeout, a timeout is no longer a reliable signal. */
 const WORTHLESS_SHARE = 0.25;
 
 export interface OwnStall {
   readonly lostMs: number;
   readonly requestMs: number;
-  /** Why everything is late on this machine, in words. Absent: it is not. */
+  /** Description of the overload that delays everything on this machine. Omitted if there is none. */
   readonly busy?: string;
 }
 
 type Seen = Omit<Vitals, 'trends'>;
 
 /**
- * Takes back what this process may have done to itself: silence of a port and failures of the probe become gaps when its own
- * loop stood still for much of the time, or when the machine is too busy. A refused connection stays what it is, and so does
- * the silence of a process that does not run by the word of its host.
+ * Discards failures that Medic may have caused itself. Port timeouts and probe failures become missing readings if
+ * Medic's event loop stalled for much of the time, or if the machine is overloaded. Refused connections are kept, as
+ * are timeouts of a process that its host reports as not running.
  */
 export function withoutOwnStall<T extends Seen>(vitals: T, { lostMs, requestMs, busy }: OwnStall): T {
   const stood =
@@ -30,7 +30,8 @@ export function withoutOwnStall<T extends Seen>(vitals: T, { lostMs, requestMs, 
       ? gap(reason, { at: reading.observedAt, source: reading.source })
       : reading;
   const isSilent = ({ kind }: { readonly kind: string }) => kind === 'silent';
-  // The leader was not heard of in time: that the members see a quorum does not make it silent.
+  // The leader's response may just have been late. If the members see a quorum, do not conclude that the leader is
+  // unresponsive.
   const isUnheard = !vitals.leadership.known;
   return {
     ...vitals,
@@ -53,13 +54,16 @@ export function withoutOwnStall<T extends Seen>(vitals: T, { lostMs, requestMs, 
   };
 }
 
-/** A store that was just started leads nothing and serves nobody, which is no trouble. */
+/**
+ * Checks whether any store's clients have problems. A store that just started has no leaders and serves no requests,
+ * which is not a problem.
+ */
 const isAnyTroubled = (clients: Clients): boolean =>
   Object.values(clients).some((served) => isFailing(served.now) || (troubleOfClients(served) ?? 'ok') !== 'ok');
 
-/** Frozen or ended, by the word of its host: no load explains that. */
+/** Checks whether the host reports the process as frozen or exited, which load cannot explain. */
 const isDown = (witness: Reading<ProcessStatus>): boolean => witness.known && witness.value.state !== 'running';
 
-/** Something is down for certain, and may be the cause of all that is late. */
+/** Checks whether any node is definitely down, and so may be the cause of all the delays. */
 export const isSomethingDown = ({ pd, stores }: Pick<Seen, 'pd' | 'stores'>): boolean =>
   [...pd, ...stores].some(({ witness, reach }) => isDown(witness) || (reach.known && reach.value.kind === 'refused'));

@@ -6,17 +6,24 @@ import { openDoors, type PdDoor } from './pd-doors.js';
 
 export interface PdClientOptions {
   readonly endpoints: readonly PdDoor[];
-  /** Deadline of one look, over all members that are asked for it. */
+  /** Timeout for one query, across all the members that are tried. */
   readonly requestMs: number;
-  /** The same of one change; default 10,000, and never less than a look's. */
+  /**
+   * Timeout for one change. Never less than the query timeout.
+   *
+   * @default 10_000
+   */
   readonly changeMs?: number;
-  /** Asked for each request, so that renewed certificates are in force at once. Absent: nobody asks who we are. */
+  /**
+   * Returns the credentials. Called for each request, so renewed certificates take effect immediately. If omitted, no
+   * credentials are sent.
+   */
   readonly access?: () => HttpAccess;
 }
 
 /**
- * A change is never sent twice, so it is given more time than a look: PD waits up to 3 s for a leader and answers then,
- * and an answer that comes late is better than not to know.
+ * A change is never sent twice, so it gets a longer timeout than a query. PD waits up to 3 s for a leader before it
+ * responds, and a late response is better than an unknown outcome.
  */
 const CHANGE_MS = 10_000;
 
@@ -27,7 +34,7 @@ export interface PdQuestion {
   readonly signal?: AbortSignal;
 }
 
-/** One member's turn at a question. */
+/** The result of sending a request to one member. */
 export interface Attempt {
   readonly node: string;
   readonly outcome: HttpOutcome;
@@ -35,18 +42,21 @@ export interface Attempt {
 
 export type PdAnswer =
   | { readonly kind: 'answered'; readonly node: string; readonly status: number; readonly body: string }
-  /** No member could answer. What each one did stays visible: refusing and having no leader are different things. */
+  /**
+   * No member gave a usable response. Each attempt is kept, because a refused connection and a missing leader are
+   * different problems.
+   */
   | { readonly kind: 'unanswered'; readonly reason: string; readonly attempts: readonly Attempt[] };
 
-/** PD over all its members. */
+/** PD client that fails over between members. */
 export interface PdClient {
-  /** Asks the member that answered last, then the others. */
+  /** Tries the member that responded last, then the others. */
   ask(question: PdQuestion): Promise<PdAnswer>;
-  /** Asks just this member, for what each one answers by itself. */
+  /** Sends the request to this member only. Use it for endpoints that each member serves itself. */
   askMember(node: string, question: PdQuestion): Promise<HttpOutcome>;
 }
 
-/** Creates the client; it holds no connection open. */
+/** Creates the client. It keeps no connections open. */
 export function createPdClient({ endpoints, requestMs, changeMs = CHANGE_MS, access }: PdClientOptions): PdClient {
   let preferred: string | null = null;
 
@@ -83,8 +93,9 @@ interface Round {
 }
 
 /**
- * For reads. A frozen member takes connections and says nothing, so the next one is asked beside it after its share of
- * the time; the first good answer wins and ends the other attempts.
+ * Sends a hedged read. A frozen member accepts connections but does not respond, so the next member is tried in
+ * parallel once the previous one has used its share of the timeout. The first good response wins and cancels the other
+ * attempts.
  */
 async function hedged({ order, question, requestMs, attempt }: Round): Promise<PdAnswer> {
   const startedAt = responsiveNow();
@@ -105,7 +116,10 @@ async function hedged({ order, question, requestMs, attempt }: Round): Promise<P
   }
 }
 
-/** For changes: another member is tried only where nobody can have seen the request. */
+/**
+ * Sends a change. Another member is tried only if the connection was refused, so that the request cannot have been
+ * received.
+ */
 async function oneByOne({ order, question, requestMs, attempt }: Round): Promise<PdAnswer> {
   const attempts: Attempt[] = [];
   for (const node of order) {
@@ -116,7 +130,7 @@ async function oneByOne({ order, question, requestMs, attempt }: Round): Promise
   return unanswered(attempts);
 }
 
-/** The first good answer; `null` when all of them failed or the time is over. */
+/** Returns the first good response, or `null` if all attempts fail or the time runs out. */
 async function firstGood(running: readonly Promise<Attempt>[], withinMs: number | null): Promise<PdAnswer | null> {
   const good = Promise.any(running.map((attempt) => attempt.then(requireGood))).catch(() => null);
   if (withinMs === null) return good;
@@ -133,7 +147,10 @@ function requireGood(attempt: Attempt): PdAnswer {
   return good;
 }
 
-/** A 5xx is a member without a leader or one that just starts (`[PD:apiutil:ErrRedirect...`): another may know more. */
+/**
+ * Treats a 5xx as a failed attempt. The member has no leader or is still starting (`[PD:apiutil:ErrRedirect...`), and
+ * another member may be able to respond.
+ */
 function goodAnswer({ node, outcome }: Attempt): PdAnswer | null {
   if (outcome.kind !== 'answered' || outcome.status >= 500) return null;
   return { kind: 'answered', node, status: outcome.status, body: outcome.body };
@@ -147,7 +164,7 @@ function unanswered(attempts: readonly Attempt[]): PdAnswer {
   };
 }
 
-/** An outcome in words: `connection refused`, `500 [PD:apiutil:ErrRedirect]redirect failed`. */
+/** Describes an outcome, for example `connection refused` or `500 [PD:apiutil:ErrRedirect]redirect failed`. */
 export function describe(outcome: HttpOutcome): string {
   return outcome.kind === 'answered' ? `${outcome.status} ${outcome.body.trim().slice(0, 120)}`.trim() : outcome.why;
 }

@@ -1,18 +1,18 @@
 import type { TikvInventory } from '../inventory.js';
 import type { HttpAccess } from './http.js';
 
-/** One way to PD. */
+/** One PD endpoint. */
 export interface PdDoor {
-  /** The member behind it; of an endpoint that no member advertises its own address. */
+  /** Name of the member behind the endpoint, or the endpoint's address if no member advertises it. */
   readonly name: string;
   readonly clientUrl: string;
-  /** Only PD named it, no person did. */
+  /** Set if PD advertised the endpoint and no operator configured it. */
   readonly isAdvertised?: true;
 }
 
 /**
- * What a person gave stays the way in, and comes first: through a forwarded port, a balancer or a proxy the members answer
- * although none of their own addresses can be reached. Those only add to it.
+ * Lists the configured endpoints first, followed by the advertised ones. Configured endpoints are always kept, because
+ * members can be reachable through a forwarded port, load balancer or proxy when their own addresses are not.
  */
 export function doorsTo(members: TikvInventory['pd'], given: readonly string[]): readonly PdDoor[] {
   const isMembers = (origin: string) => members.find(({ clientUrl }) => clientUrl === origin);
@@ -24,6 +24,9 @@ export function doorsTo(members: TikvInventory['pd'], given: readonly string[]):
   ];
 }
 
-/** Whoever put a proxy with a token before PD wants everything to go through it. */
+/**
+ * Drops advertised endpoints if a token is configured. An operator who puts an authenticating proxy in front of PD
+ * wants all traffic to go through it.
+ */
 export const openDoors = (doors: readonly PdDoor[], access: HttpAccess | undefined): readonly PdDoor[] =>
   access?.token === undefined ? doors : doors.filter(({ isAdvertised }) => !isAdvertised);

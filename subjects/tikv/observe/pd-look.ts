@@ -11,26 +11,29 @@ import { createRegionCounts } from './region-counts.js';
 import { createRegionTotals } from './region-totals.js';
 import { createSchedulingLook } from './scheduling.js';
 
-/** Everything that PD's leader is asked for one picture. */
+/** Everything fetched from the PD leader for one cluster state. */
 export interface PdTold {
   readonly listed: Reading<PdMembers>;
   readonly stores: Reading<PdStores>;
   readonly regions: Regions;
   readonly scheduling: Scheduling;
-  /** Who holds what; `null`: not asked for. */
+  /** Region placement, or `null` if it was not requested. */
   readonly held: Reading<HeldRegions> | null;
 }
 
 export interface PdLookOptions {
   readonly reader: PdReader;
-  /** How long orders to PD stand. */
+  /** Cache lifetime of the scheduler configuration. */
   readonly everyMs: number;
   readonly gently: Gentleness | undefined;
-  /** Names of the ways to PD. */
+  /** Names of the PD endpoints. */
   readonly doors: readonly string[];
 }
 
-/** Asks all at once; gently, first whether anybody can be asked, so that a PD in trouble gets no load on top of it. */
+/**
+ * Creates the PD query, which sends all its requests in parallel. With rate-limited polling it first checks that PD
+ * responds, to avoid adding load to a struggling PD.
+ */
 export function createPdLook({ reader, everyMs, gently, doors }: PdLookOptions) {
   const lookAtScheduling = createSchedulingLook(reader, gently?.everyMs ?? everyMs);
   const countRegions = createRegionCounts(reader, 0);
@@ -66,7 +69,7 @@ export function createPdLook({ reader, everyMs, gently, doors }: PdLookOptions) 
   return gently ? lookGently : lookAtOnce;
 }
 
-/** PD before v4.0.8 does not know `?status=paused`, and answers it with every scheduler. */
+/** PD before v4.0.8 ignores `?status=paused` and returns every scheduler. */
 function asFarAsKnown(scheduling: Scheduling, version: string | null): Scheduling {
   if (atLeast(version, 4, 0, 8)) return scheduling;
   const { observedAt: at, source } = scheduling.paused;

@@ -22,7 +22,7 @@ import { remembered } from './remembered.js';
 
 type Member = TikvInventory['pd'][number];
 
-/** Asks one PD process for the two things it answers without a leader. */
+/** Queries the two endpoints that a PD process can serve without a leader. */
 export async function lookAtMember(
   reader: PdReader,
   { name, clientUrl }: Member,
@@ -41,23 +41,23 @@ export async function lookAtMember(
   };
 }
 
-/** What etcd's health tells. */
+/** The result of an etcd health request. */
 interface Pulse {
   readonly reach: Reach;
   readonly quorum: Reading<EtcdHealth>;
 }
 
 export interface MemberLookOptions {
-  /** How long the time of its start stands. */
+  /** Cache lifetime of the member's start time. */
   readonly everyMs: number;
   readonly ports: PortMemory;
-  /** A person named its address: there, silence is a sign from the first look on. */
+  /** True if an operator configured this address. A lack of response is then a signal from the first poll. */
   readonly isGiven: boolean;
 }
 
 /**
- * The same with half the requests: etcd's health tells that the process answers, too, and when it was started is asked
- * again only after `everyMs`.
+ * Creates a member query that needs half the requests. The etcd health response also shows that the process is
+ * reachable, and the start time is fetched again only after `everyMs`.
  */
 export function createMemberLook(
   reader: PdReader,
@@ -78,7 +78,7 @@ export function createMemberLook(
       const { outcome, seen } = await askAlone(reader, { name, path: HEALTH, signal });
       const quorum = quorumOf(outcome, seen);
       const reach = reachOf(outcome);
-      // 503 with etcd's own words is the answer of a process that runs and sees no quorum.
+      // A 503 with etcd's own body comes from a running process that sees no quorum.
       const isItself = quorum.known && reach.kind === 'answers';
       return known({ reach: isItself ? { ...reach, status: 200 } : reach, quorum }, seen);
     };
@@ -91,7 +91,7 @@ export function createMemberLook(
   };
 }
 
-/** PD's own word on members that are not open to us. */
+/** Fetches PD's own health report for members that Medic cannot reach. */
 export async function askPdForOthers<T extends Pick<PdMember, 'name' | 'reach' | 'quorum'>>(
   reader: PdReader,
   members: readonly T[],
@@ -121,13 +121,13 @@ async function askAlone(
   return { outcome, seen: { at: instant(clock()), source: `${name} GET ${path}` } };
 }
 
-/** The same member with the host's word on its process. */
+/** Returns the node with its process status from the host added. */
 export const withWitness = <T extends { readonly name: string }>(node: T, witnessOf: StatusOf) => ({
   ...node,
   witness: witnessOf(node.name),
 });
 
-/** What an outcome says about the port. */
+/** Converts an HTTP outcome to the reachability of the port. */
 export function reachOf(outcome: HttpOutcome): Reach {
   switch (outcome.kind) {
     case 'answered':

@@ -7,7 +7,7 @@ import type { PdClient } from './pd-client.js';
 
 export interface PdReader {
   readonly pd: PdClient;
-  /** Epoch ms. */
+  /** Returns the current time in epoch milliseconds. */
   readonly clock: () => number;
 }
 
@@ -17,7 +17,10 @@ export interface PdRead<T> {
   readonly signal?: AbortSignal;
 }
 
-/** What any member answers with 200 and in the known shape; everything else is a gap that says what came instead. */
+/**
+ * Reads a value from any PD member. Anything other than a 200 response that matches the schema becomes a missing
+ * reading that describes what was received.
+ */
 export async function readPd<T>({ pd, clock }: PdReader, { path, schema, signal }: PdRead<T>): Promise<Reading<T>> {
   const answer = await pd.ask({ method: 'GET', path, signal });
   const at = instant(clock());
@@ -31,13 +34,13 @@ export async function readPd<T>({ pd, clock }: PdReader, { path, schema, signal 
   return parsed.ok ? known(parsed.value, seen) : gap(`${answer.node}: ${parsed.why}`, seen);
 }
 
-/** A version of PD that lacks something says so in the words of its router, and will tomorrow. */
+/** Detects the router's 404, which means that this PD version lacks the endpoint. Retrying will not help. */
 const isUnknownPath = ({ status, body }: { readonly status: number; readonly body: string }): boolean =>
   status === 404 && body.startsWith('404 page not found');
 
 type Parsed<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly why: string };
 
-/** Text to a value of the schema; never throws. */
+/** Parses JSON text and validates it against the schema. Never throws. */
 export function parseAs<T>(schema: z.ZodType<T>, text: string): Parsed<T> {
   try {
     return checkAs(schema, parseLossless(text));
@@ -46,7 +49,7 @@ export function parseAs<T>(schema: z.ZodType<T>, text: string): Parsed<T> {
   }
 }
 
-/** What JSON gave to a value of the schema; never throws. */
+/** Validates a parsed JSON value against the schema. Never throws. */
 export function checkAs<T>(schema: z.ZodType<T>, value: unknown): Parsed<T> {
   const result = schema.safeParse(value);
   if (result.success) return { ok: true, value: result.data };

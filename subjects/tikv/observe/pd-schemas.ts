@@ -1,6 +1,9 @@
 import { z } from 'zod';
 
-/** 64 bits: a number when it is safe, else its digits (see `parseLossless`); digits from here on. */
+/**
+ * A 64-bit ID. It arrives as a number if it is a safe integer and otherwise as a string (see `parseLossless`), and is
+ * always converted to a string.
+ */
 const id = z.union([z.number(), z.string()]).transform(String);
 const count = z.number().default(0);
 const member = z.object({ name: z.string().optional(), binary_version: z.string().optional() });
@@ -13,16 +16,16 @@ export const membersSchema = z.object({
   etcd_leader: member.nullish(),
 });
 
-/** `/pd/api/v1/status`, answered by each member itself. */
+/** `/pd/api/v1/status`, which each member serves itself. */
 export const statusSchema = z.object({ start_timestamp: z.number() });
 
 /** etcd's `/health`: 200 and 503 have the same shape. */
 export const etcdHealthSchema = z.object({ health: z.string(), reason: z.string().default('') });
 
-/** `/pd/api/v1/health`: whether PD itself reaches each member. */
+/** `/pd/api/v1/health`, which reports whether PD itself can reach each member. */
 export const membersHealthSchema = z.array(z.object({ name: z.string().default(''), health: z.boolean() }));
 
-/** One entry of `/pd/api/v1/stores`, or `/pd/api/v1/store/{id}`. Zero values are left out by PD. */
+/** One entry of `/pd/api/v1/stores`, or `/pd/api/v1/store/{id}`. PD omits zero values. */
 export const storeSchema = z.object({
   store: z.object({
     id,
@@ -56,13 +59,13 @@ export const regionStatsSchema = z.object({
   store_leader_count: z.record(z.string(), z.number()).nullish(),
 });
 
-/** `/pd/api/v1/schedulers`, with or without a status; Go writes an empty list as `null` in places. */
+/** `/pd/api/v1/schedulers`, with or without a status filter. Go sometimes encodes an empty list as `null`. */
 export const schedulerNamesSchema = z
   .array(z.string())
   .nullable()
   .transform((names) => names ?? []);
 
-/** `/pd/api/v1/config/schedule`. PD writes switches as text and leaves out one that is off. */
+/** `/pd/api/v1/config/schedule`. PD encodes booleans as strings and omits a flag that is off. */
 export const scheduleConfigSchema = z.object({
   'leader-schedule-limit': z.number(),
   'halt-scheduling': z
@@ -77,17 +80,17 @@ export const scheduleConfigSchema = z.object({
 /** `/pd/api/v1/scheduler-config/{evict,grant}-leader-scheduler/list` */
 export const heldStoresSchema = z.object({ 'store-id-ranges': z.record(z.string(), z.unknown()).nullish() });
 
-/** `/pd/api/v1/regions/check/miss-peer`: only the count is of use for each sample. */
+/** `/pd/api/v1/regions/check/miss-peer`. Samples need only the count. */
 export const countSchema = z.object({ count: z.number() });
 
 const peer = z.object({
   id,
   store_id: id,
-  /** Left out for a plain voter by some versions. */
+  /** Some versions omit this for an ordinary voter. */
   role_name: z.string().default('Voter'),
 });
 
-/** `/pd/api/v1/regions/check/pending-peer` and `down-peer`: on which stores those peers are. */
+/** `/pd/api/v1/regions/check/pending-peer` and `down-peer`, which show the stores that those peers are on. */
 export const amissSchema = z.object({
   regions: z
     .array(z.object({ down_peers: z.array(z.object({ peer })).nullish(), pending_peers: z.array(peer).nullish() }))

@@ -3,16 +3,22 @@ import type { TikvInventory } from '../inventory.js';
 import type { PdStore } from '../picture.js';
 import type { PdStoreEntry } from './pd-schemas.js';
 
-/** PD's stores by our names. */
+/** A store as PD reports it, with Medic's name for it. */
 export interface NamedStore {
   readonly name: string;
   readonly store: PdStore;
 }
 
-/** Names of store ids from the inventory: by id, where it knows none by address; else `store-<id>`. */
+/**
+ * Maps store IDs to inventory names. Stores are matched by ID, or by address if the inventory has no ID. Unmatched
+ * stores are named `store-<id>`.
+ */
 export type StoreNames = ReadonlyMap<string, string>;
 
-/** A store that a region mentions and no list names: a tombstone, or one of another inventory. */
+/**
+ * Returns a store's name. Falls back to `store-<id>` for a store that a region mentions but no list includes, such as a
+ * tombstone or a store from another inventory.
+ */
 export const nameOfStore = (names: StoreNames, id: string): string => names.get(id) ?? `store-${id}`;
 
 export function nameStores(entries: readonly PdStoreEntry[], inventory: TikvInventory): StoreNames {
@@ -23,7 +29,7 @@ export function nameStores(entries: readonly PdStoreEntry[], inventory: TikvInve
   );
 }
 
-/** PD's entries in our words. */
+/** Converts PD's store entries to Medic's types. */
 export function readStores(entries: readonly PdStoreEntry[], names: StoreNames): NamedStore[] {
   return entries.map((entry) => ({ name: nameOfStore(names, entry.store.id), store: storeOf(entry, names) }));
 }
@@ -56,7 +62,7 @@ function weightsOf({ leader_weight: leader, region_weight: region }: PdStoreEntr
   return leader === undefined || region === undefined ? {} : { weights: { leader, region } };
 }
 
-/** PD writes a store's missing heartbeat as the epoch itself. */
+/** PD reports a missing heartbeat as the Unix epoch. */
 function heartbeatOf(text: string | undefined): Instant | null {
   const at = text === undefined ? Number.NaN : Date.parse(text);
   return at > 0 ? instant(at) : null;

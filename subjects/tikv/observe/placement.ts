@@ -3,7 +3,10 @@ import type { HeldRegions } from './held-regions.js';
 import { isLearner, type PdRegions } from './pd-schemas.js';
 import { nameOfStore, type StoreNames } from './pd-stores.js';
 
-/** Regions by the names of their stores. A joint-consensus peer that comes or goes counts as a voter. */
+/**
+ * Builds the region placement using store names. A peer that is joining or leaving under joint consensus counts as a
+ * voter.
+ */
 export function placementOf({ list, others }: HeldRegions, names: StoreNames): Placement {
   const regions = list.regions.map((region) => placed(region, names));
   if (!others) return { regions };
@@ -25,7 +28,7 @@ function placed(region: PdRegions['regions'][number], names: StoreNames): Placed
   };
 }
 
-/** PD writes a leader that was not reported since it loaded the region as `{}` or as store 0. */
+/** PD returns `{}` or store 0 for a leader that has not reported since PD loaded the region. */
 function leaderOf(id: string | undefined, names: StoreNames): string | null {
   return id === undefined || id === '0' ? null : nameOfStore(names, id);
 }

@@ -1,33 +1,33 @@
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import { type Gap, gap, type Reading } from '../../../src/domain/monitor/reading.js';
 
-/** One port, and how it is asked. */
+/** A port and the query that checks it. */
 export interface PortLook<T> {
-  /** What it is and where: `status 10.0.1.4:20180`. */
+  /** Kind and address of the port, such as `status 10.0.1.4:20180`. */
   readonly port: string;
   readonly look: () => Promise<Reading<T>>;
   readonly isOpen: (value: T) => boolean;
-  /** How long a good answer stands; absent: not at all. */
+  /** Cache lifetime of a successful response. If omitted, nothing is cached. */
   readonly goodForMs?: number;
 }
 
 const TURNS = 10;
 
-/** Which ports have ever answered us. */
+/** Tracks which ports have ever responded to Medic. */
 export interface PortMemory {
   ask<T>(port: PortLook<T>): Promise<Reading<T>>;
 }
 
-/** After trouble each sample looks for itself, until what was wrong could have cleared. */
+/** After a failure, the cache is bypassed for this long, which gives the problem time to clear. */
 const WARY_MS = 60_000;
 
-/** A port that never answered is tried again after so long only: each try costs a whole deadline. */
+/** Retry interval for a port that has never responded. Each attempt costs a full timeout. */
 const TRY_AGAIN_MS = 30_000;
 
 /**
- * From outside of a cluster some ports cannot be reached at all: a status port on loopback, an address of an inner network.
- * Until a port has answered us once, its silence says nothing about its process; so it is a gap, not a sign. One per cluster:
- * it outlives whoever comes and goes there.
+ * Creates the port tracker. Some ports are unreachable from outside a cluster, such as a status port on loopback or an
+ * internal address. Until a port has responded once, its silence says nothing about the process and counts as a missing
+ * reading. Create one per cluster and keep it across membership changes.
  */
 export function createPortMemory(clock: () => number): PortMemory {
   const opened = new Set<string>();
@@ -46,7 +46,7 @@ export function createPortMemory(clock: () => number): PortMemory {
       if (reading.known && isOpen(reading.value)) {
         opened.add(port);
         closed.delete(port);
-        // Spread, so that the ports of a large cluster are not all asked in one sample.
+        // Stagger the expiry so that the ports of a large cluster are not all checked in the same sample.
         turn = (turn + 1) % TURNS;
         const isWary = clock() - (troubledAt.get(port) ?? Number.NEGATIVE_INFINITY) < WARY_MS;
         if (!isWary) good.set(port, { until: clock() + (goodForMs * (turn + TURNS / 2)) / TURNS, reading });
@@ -60,5 +60,5 @@ export function createPortMemory(clock: () => number): PortMemory {
   };
 }
 
-/** For a lab of our own: every port is meant for us. */
+/** Port tracker for a lab, where every port is expected to be reachable. */
 export const EVERY_PORT_IS_OPEN: PortMemory = { ask: ({ look }) => look() };

@@ -3,59 +3,68 @@ import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js
 import { responsiveNow } from '../../../src/host/responsive-clock.js';
 import type { Probe } from '../picture.js';
 
-/** What the probe needs of a store client. */
+/** The part of a store client that the probe uses. */
 export interface ProbeClient {
   get(key: string): Promise<ProbeResult<string | null>>;
   put(key: string, value: string): Promise<ProbeResult<unknown>>;
 }
 
-/** A request that was given up carries the attempts that failed; the last one names the trouble. */
+/**
+ * Result of a probe request. An abandoned request includes its failed attempts, and the last one identifies the
+ * problem.
+ */
 export type ProbeResult<T> =
-  /** `address`: of the store that served it. */
+  /** `address` is the address of the store that served the request. */
   | { readonly ok: true; readonly value: T; readonly address: string | null }
   | { readonly ok: false; readonly reason: string; readonly failures: readonly { readonly kind: string }[] };
 
 export interface ServiceProbeOptions {
   readonly client: ProbeClient;
-  /** One key per region, the probe's own. */
+  /** One key per region, reserved for the probe. */
   readonly keys: readonly string[];
-  /** All keys are tried once in this time, spread over {@link TURNS}. */
+  /** Time in which every key is tried once, spread over {@link TURNS} batches. */
   readonly roundMs: number;
   /**
-   * At most this many keys at once; a key whose turn finds them taken is left out of the round. One per key is natural:
-   * regions that hang would otherwise keep the others from being tried.
+   * Maximum number of keys in flight. A key that finds no free slot skips the round. Normally this equals the number of
+   * keys, so that hung regions do not block the others.
    */
   readonly inFlight: number;
   readonly clock: () => number;
-  /** The name of the store with this client address; `null` for a stranger. */
+  /** Returns the name of the store with this client address, or `null` if it is unknown. */
   readonly storeAt: (address: string) => string | null;
 }
 
-/** Writes and reads in the background of the samples. */
+/** Probe that writes and reads keys in the background, independently of samples. */
 export interface ServiceProbe {
-  /** What the last try of each key said. A failure counts at once; "all served" needs a fresh try of every key. */
+  /**
+   * Summarizes the latest attempt for each key. A failure counts immediately, but reporting full success requires a
+   * recent attempt for every key.
+   */
   reading(): Reading<Probe>;
-  /** No more tries; those under way end with their client. */
+  /** Stops starting new attempts. Those in flight end when their client closes. */
   close(): void;
 }
 
 interface Tried {
   readonly at: number;
   readonly ms: number;
-  /** `null`: written and read back. */
+  /** Kind of failure, or `null` if the key was written and read back. */
   readonly failure: string | null;
-  /** The store that served the read; `null` when none did. */
+  /** The store that served the read, or `null` if none did. */
   readonly store: string | null;
 }
 
 type Outcome = Pick<Tried, 'failure' | 'store'>;
 
-/** Keys of one turn share messages and syncs of their stores, which costs a lab half of what one key after the other does. */
+/**
+ * Number of batches per round. Keys in a batch share their stores' messages and disk syncs, which halves the load on a
+ * lab compared with one key at a time.
+ */
 const TURNS = 4;
-/** Rounds after which the last try of a key says nothing about now. */
+/** Number of rounds after which a key's last attempt is stale. */
 const STALE_ROUNDS = 5;
 
-/** Starts probing at once. */
+/** Starts probing immediately. */
 export function startServiceProbe(options: ServiceProbeOptions): ServiceProbe {
   const { keys, roundMs, inFlight, clock } = options;
   const tried = new Map<string, Tried>();
@@ -93,10 +102,10 @@ export function startServiceProbe(options: ServiceProbeOptions): ServiceProbe {
   };
 }
 
-/** A write that is acknowledged must be there for the read. */
+/** Writes a key and reads it back. An acknowledged write must be readable. */
 async function tryKey({ client, clock, storeAt }: ServiceProbeOptions, key: string): Promise<Tried> {
   const startedAt = responsiveNow();
-  // A client that throws is broken, which is no reason to end the process that watches.
+  // A client that throws is broken, but that must not crash the monitoring process.
   const { failure, store } = await writeAndRead(client, key, String(clock())).catch((error: Error) =>
     failed(error.name),
   );
@@ -104,7 +113,7 @@ async function tryKey({ client, clock, storeAt }: ServiceProbeOptions, key: stri
   return { at: clock(), ms, failure, store: store === null ? null : storeAt(store) };
 }
 
-/** Its store is an address here. */
+/** In this result, `store` is an address rather than a name. */
 async function writeAndRead(client: ProbeClient, key: string, value: string): Promise<Outcome> {
   const put = await client.put(key, value);
   if (!put.ok) return failed(kindOf(put));

@@ -4,34 +4,38 @@ import type { Service } from '../../shared/processes/manager.js';
 import type { CauseName } from '../causes.js';
 import type { TikvInventory } from '../inventory.js';
 
-/** Whose hosts are asked. */
+/** The units whose hosts are queried. */
 export interface AskedUnits {
-  /** Whether their processes run. */
+  /** Units whose process status is checked. */
   readonly processes: readonly Service[];
-  /** What stands in their way. */
+  /** Units whose hosts are inspected for faults. */
   readonly hosts: readonly Service[];
 }
 
 export interface KnownUnits {
   readonly units: readonly Service[];
   readonly inventory: Pick<TikvInventory, 'pd'>;
-  /** Nodes whose ports answered last time. */
+  /** Nodes whose ports responded in the previous observation. */
   readonly answering: ReadonlySet<Target>;
 }
 
-/** Causes that stand on a host, and with how many other hosts its round trips are compared: two are needed, and one may be silent. */
+/**
+ * Host-level causes, each with the number of other hosts that round-trip times are compared with. A comparison needs
+ * two hosts, plus one spare in case a host does not respond.
+ */
 const COMPARED: Readonly<Record<string, number>> = {
   'packet-filter': 3,
   'slow-queue': 3,
   'link-flapping': 0,
 } satisfies Partial<Record<CauseName, number>>;
 
-/** Causes that are in PD, whichever store they are about. */
+/** Causes that originate in PD, whichever store they affect. */
 const OF_PD: readonly string[] = ['pd-stale', 'foreign-scheduler', 'scheduling-stopped'] satisfies CauseName[];
 
 /**
- * A proof takes sample after sample, and a cluster may have hundreds of hosts. It needs the word of the one that was repaired, of PD's
- * where the cause is in PD, and of those whose nodes do not answer: somebody may have stopped them.
+ * Selects the units to query during verification, which samples repeatedly in a cluster that may have hundreds of
+ * hosts. Includes the repaired node, the PD members if the cause is in PD, and unresponsive nodes, which an operator
+ * may have stopped.
  */
 export function unitsForProof(cause: Cause, { units, inventory, answering }: KnownUnits): AskedUnits {
   const own = units.find(({ node }) => node === cause.target);

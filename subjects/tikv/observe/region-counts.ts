@@ -4,7 +4,10 @@ import { type PdReader, readPd } from './pd-readings.js';
 import { amissSchema, countSchema, isLearner, type PdPeer, regionStatsSchema } from './pd-schemas.js';
 import { remembered, type TierLook } from './remembered.js';
 
-/** The counts of a lab, whose regions are few; asked again after `everyMs` (0: each time). */
+/**
+ * Creates the region count query for a lab, which has few regions. Results are cached for `everyMs`, and 0 disables the
+ * cache.
+ */
 export const createRegionCounts = (reader: PdReader, everyMs: number): TierLook<Regions> =>
   remembered({
     look: (signal) => countRegions(reader, signal),
@@ -25,10 +28,13 @@ async function countRegions(reader: PdReader, signal?: AbortSignal): Promise<Reg
   };
 }
 
-/** Regions with a peer that is amiss. */
+/** Counts of regions with an unhealthy peer. */
 export type AmissRegions = Omit<Regions, 'total' | 'withLeader'>;
 
-/** From PD's lists of them, which hold whole regions and have no limit: only for a cluster with few. */
+/**
+ * Counts unhealthy regions from PD's lists. The lists contain whole regions and have no size limit, so use this only
+ * for clusters with few regions.
+ */
 export async function countListed(reader: PdReader, signal?: AbortSignal): Promise<AmissRegions> {
   const check = (name: string) => ({ path: `/pd/api/v1/regions/check/${name}`, signal });
   const [pending, down, missing] = await Promise.all([
@@ -36,7 +42,7 @@ export async function countListed(reader: PdReader, signal?: AbortSignal): Promi
     readPd(reader, { ...check('down-peer'), schema: amissSchema }),
     readPd(reader, { ...check('miss-peer'), schema: countSchema }),
   ]);
-  // A learner that PD has just added is pending until it has its snapshot: that is how replicas move.
+  // A newly added learner is pending until it receives its snapshot. This is normal when replicas move.
   const lagging = mapReading(pending, ({ regions }) =>
     (regions ?? []).map(({ pending_peers }) => (pending_peers ?? []).filter((peer) => !isLearner(peer))),
   );
@@ -52,7 +58,7 @@ export async function countListed(reader: PdReader, signal?: AbortSignal): Promi
   };
 }
 
-/** Peers that are amiss, region by region. */
+/** Unhealthy peers, grouped by region. */
 type Amiss = readonly (readonly PdPeer[])[];
 
 const countOf = (regions: Amiss): number => regions.filter((peers) => peers.length > 0).length;

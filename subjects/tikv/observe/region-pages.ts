@@ -4,19 +4,19 @@ import { atLeast } from '../picture/version.js';
 import { type PdReader, readPd } from './pd-readings.js';
 import { type PdRegions, regionsSchema } from './pd-schemas.js';
 
-/** About half a megabyte. */
+/** Regions per page, which is about half a megabyte. */
 const PAGE = 1_000;
 
 export interface PagesOptions {
   readonly reader: PdReader;
-  /** Of PD's leader; `null`: it did not tell. */
+  /** Version of the PD leader, or `null` if it reported none. */
   readonly version: string | null;
-  /** Whoever asks for regions waits for a ruling. */
+  /** Time limit for the whole listing. The caller is waiting for a policy decision. */
   readonly withinMs: number;
   readonly signal?: AbortSignal;
 }
 
-/** All regions in the order of their keys, page by page; `/regions` writes them without a limit. */
+/** Lists all regions in key order, one page at a time. `/regions` would return them all without a limit. */
 export async function listRegions({ reader, version, withinMs, signal }: PagesOptions): Promise<Reading<PdRegions>> {
   const began = responsiveNow();
   const regions: PdRegions['regions'] = [];
@@ -26,7 +26,7 @@ export async function listRegions({ reader, version, withinMs, signal }: PagesOp
     const { regions: found } = page.value;
     regions.push(...found);
     const end = found.at(-1)?.end_key ?? '';
-    // The last region has no end.
+    // The last region has no end key.
     if (end === '' || found.length < PAGE) return { ...page, value: { regions } };
     const seen = { at: page.observedAt, source: page.source };
     if (end <= from) return gap('PD repeats a page of regions', seen);
@@ -36,7 +36,7 @@ export async function listRegions({ reader, version, withinMs, signal }: PagesOp
   }
 }
 
-/** PD writes keys in hex. Since v8.5 it also reads them so, before only the bytes themselves. */
+/** PD returns keys in hex. Since v8.5 it also accepts hex, but earlier versions accept only the raw bytes. */
 const pageFrom = (key: string, version: string | null): string => {
   const text = atLeast(version, 8, 5) ? `${key}&format=hex` : key.replaceAll(/../g, '%$&');
   return `/pd/api/v1/regions/key?key=${text}&limit=${PAGE}`;

@@ -10,27 +10,27 @@ import { remembered } from './remembered.js';
 
 export interface RegionTotalsOptions {
   readonly reader: PdReader;
-  /** How long the number of all regions stands. */
+  /** Cache lifetime of the total region count. */
   readonly everyMs: number;
-  /** Names of the ways to PD. */
+  /** Names of the PD endpoints. */
   readonly doors: readonly string[];
 }
 
-/** PD's leader is asked for its metrics so seldom: they are half a megabyte, and more with each store. */
+/** Interval between fetches of the PD leader's metrics. They are half a megabyte and grow with each store. */
 const METRICS_MS = 60_000;
-/** With so few regions PD's lists of them are short. */
+/** Up to this many regions, PD's region lists are small enough to fetch. */
 const FEW_REGIONS = 1_000;
 
 export interface RegionsAsked {
-  /** Of PD, by its name; `null`: none. */
+  /** Name of the PD leader, or `null` if there is none. */
   readonly leader: string | null;
-  /** Asked for once the number of regions is known, so that the leaders are not older than it. */
+  /** Fetches the stores. Called after the region count is known, so that the leader counts are not older than it. */
   readonly stores: () => Promise<Reading<PdStores>>;
 }
 
 /**
- * The counts of a cluster of any size, without a list of regions: all of them by their number, leaders by the sum over the
- * stores, and what is amiss by the metrics of PD's leader.
+ * Counts regions in a cluster of any size without listing them. The total comes from PD's region count, leaders from
+ * the sum over the stores, and unhealthy peers from the PD leader's metrics.
  */
 export function createRegionTotals({ reader, everyMs, doors }: RegionTotalsOptions) {
   const { clock } = reader;
@@ -67,7 +67,10 @@ export function createRegionTotals({ reader, everyMs, doors }: RegionTotalsOptio
   };
 }
 
-/** No count says where the peers are; those of a store that PD has not heard of are amiss because of it. */
+/**
+ * The counts do not say which stores the unhealthy peers are on, so attribute them to the stores that PD has no
+ * heartbeat from.
+ */
 function onSilentStores(listed: Reading<PdStores>): Pick<Regions, 'pendingOn' | 'downOn'> {
   const silent = (factOf(listed)?.stores ?? []).filter(
     ({ store, status }) => ['Disconnected', 'Down', 'Offline'].includes(store.state_name) && status.region_count > 0,
@@ -81,12 +84,12 @@ function onSilentStores(listed: Reading<PdStores>): Pick<Regions, 'pendingOn' | 
 
 const leadersIn = ({ stores }: PdStores): number => stores.reduce((sum, { status }) => sum + status.leader_count, 0);
 
-/** Regions by what is amiss with them: `miss-peer`, `pending-peer`, ... */
+/** Region counts by kind of problem, such as `miss-peer` or `pending-peer`. */
 type Amiss = ReadonlyMap<string, number>;
 
 /**
- * A peer that PD has just added is a learner, and pending until it has its snapshot: that is how replicas move. What is not more
- * than the learners is explained by them.
+ * Converts the metrics to counts. A newly added peer is a learner and is pending until it receives its snapshot, which
+ * is normal when replicas move. The learner count is therefore subtracted from the pending count.
  */
 function amissIn(told: Reading<Amiss>): AmissRegions {
   const count = (kind: string) => mapReading(told, (counts) => counts.get(kind) ?? 0);
@@ -100,10 +103,10 @@ function amissIn(told: Reading<Amiss>): AmissRegions {
 }
 
 const MOST_TRIES = 3;
-/** How a proxy responds when it does not expose `/metrics`. */
+/** Status codes that a proxy returns when it does not expose `/metrics`. */
 const BLOCKED = [401, 403, 404];
 
-/** Each member has metrics of its own, and only those of the leader count regions. */
+/** Each member serves its own metrics, and only the leader's include region counts. */
 function createLeaderMetrics({ pd, clock }: PdReader, doors: readonly string[]) {
   let toldBy: string | null = null;
   return async (leader: string | null, signal?: AbortSignal): Promise<Reading<Amiss>> => {
@@ -124,7 +127,10 @@ function createLeaderMetrics({ pd, clock }: PdReader, doors: readonly string[]) 
 const unread = (clock: () => number, prefix: string): Gap =>
   gap(`${prefix}the metrics of PD's leader cannot be read`, { at: instant(clock()), source: 'pd GET /metrics' });
 
-/** `null`: no leader wrote this. A follower has the same families of regions, all at 0, and none of stores. */
+/**
+ * Parses the region counts. Returns `null` if the metrics did not come from a leader. A follower has the same region
+ * metrics, all at 0, but no store metrics.
+ */
 function countsIn(text: string): Amiss | null {
   if (!text.includes('\npd_cluster_status{')) return null;
   const lines = text.matchAll(/^pd_regions_status\{[^}]*type="([a-z-]+)-region-count"[^}]*\} (\S+)/gm);

@@ -2,20 +2,20 @@ import type { Tier } from '../../../src/subject/protocol.js';
 
 export interface Remembering<T> {
   readonly look: (signal?: AbortSignal) => Promise<T>;
-  /** How long a whole answer stands. */
+  /** Cache lifetime of a complete result. */
   readonly everyMs: number;
-  /** Epoch ms. */
+  /** Returns the current time in epoch milliseconds. */
   readonly clock: () => number;
-  /** What is not whole is looked at again at once. */
+  /** Checks whether a result is complete. Incomplete results are not cached. */
   readonly isWhole: (seen: T) => boolean;
 }
 
-/** A look for a picture of the tier. */
+/** A query made for a cluster state of the given tier. */
 export type TierLook<T> = (tier: Tier, signal?: AbortSignal) => Promise<T>;
 
 /**
- * A look at what changes seldom: for the patrol the last answer stands for a while, with the time at which it was given. A
- * ticket rules, acts and proves on what it sees, so for it everything is asked anew.
+ * Caches a query for data that rarely changes. The monitor reuses the last result, with its original timestamp, until
+ * it expires. Tickets always get fresh data, because they decide, act and verify based on it.
  */
 export function remembered<T>({ look, everyMs, clock, isWhole }: Remembering<T>): TierLook<T> {
   let last: { readonly at: number; readonly seen: T } | null = null;

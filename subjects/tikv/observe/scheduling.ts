@@ -7,8 +7,8 @@ import { heldStoresSchema, scheduleConfigSchema, schedulerNamesSchema } from './
 import { remembered, type TierLook } from './remembered.js';
 
 /**
- * What PD is told to do changes by a person's hand only, so it is asked again after `everyMs`; until then the last answer
- * stands, with its time. What was not answered is asked again at once.
+ * Creates the query for PD's scheduler configuration. Only operators change it, so the result is cached for `everyMs`
+ * with its original timestamp. Incomplete results are not cached.
  */
 export function createSchedulingLook(reader: PdReader, everyMs: number): TierLook<Scheduling> {
   const lookAtCopies = createCopyRulesLook(reader);
@@ -46,7 +46,10 @@ async function ordersTo(reader: PdReader, signal?: AbortSignal): Promise<Omit<Sc
 
 const HOLD_STORES = /^(evict|grant)-leader-scheduler$/;
 
-/** Asked only where there is such a scheduler, which is rare. */
+/**
+ * Fetches the stores that evict and grant schedulers apply to. Sends requests only if such a scheduler exists, which is
+ * rare.
+ */
 async function heldStores(
   reader: PdReader,
   schedulers: Scheduling['schedulers'],

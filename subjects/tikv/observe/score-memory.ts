@@ -2,11 +2,11 @@ import type { Instant } from '../../../src/domain/ids.js';
 import type { PdStore, ScoreRise } from '../picture.js';
 
 /**
- * One score over time. TiKV's scores climb by steps (slow_score doubles per 10 s; the network score jumps to 99, or 4, 46,
- * 99 for a lossy link) and decay over 5 to 10 minutes, long after the trouble is over.
+ * History of one score. TiKV's scores climb in steps: `slow_score` doubles every 10 s, and the network score jumps to
+ * 99, or goes 4, 46, 99 on a lossy link. They decay over 5 to 10 minutes, long after the problem has ended.
  */
 export interface ScoreMemory {
-  /** The lowest since the last rise began, or since the first look. */
+  /** Lowest score since the last rise began, or since the first observation. */
   readonly floor: number;
   readonly now: number;
   readonly rise: { readonly peak: number; readonly since: Instant; readonly fellAt: Instant | null } | null;
@@ -15,18 +15,18 @@ export interface ScoreMemory {
 export interface ScoreSeen {
   readonly score: number;
   readonly at: Instant;
-  /** Nobody watched before, so a high score may be old. */
+  /** True if there was no earlier observation, so a high score may be stale. */
   readonly isFirstLook: boolean;
 }
 
-/** Scores wobble by this much without meaning it. */
+/** Changes up to this size are noise. */
 const STEP = 2;
-/** Fallen by so much from its peak it decays: what it told of is over. */
+/** A score that falls this far from its peak is decaying, which means that the problem has ended. */
 const FALL = 3;
 
 export function followScore(before: ScoreMemory | null, { score, at, isFirstLook }: ScoreSeen): ScoreMemory {
   if (before === null && isFirstLook) return { floor: score, now: score, rise: null };
-  // PD leaves a network score of 1 out, so one that appears later has risen from 1.
+  // PD omits a network score of 1, so a score that appears later has risen from 1.
   const { floor, rise } = before ?? { floor: 1, rise: null };
   const stands = rise !== null && rise.fellAt === null;
   if (stands && score > rise.peak - FALL)
@@ -36,7 +36,7 @@ export function followScore(before: ScoreMemory | null, { score, at, isFirstLook
   return { floor: Math.min(score, floor), now: score, rise };
 }
 
-/** Whose score it is. */
+/** Identifies a score by its kind, its reporter and the store it describes. */
 export type ScoreName = Pick<ScoreRise, 'kind' | 'reporter' | 'about'>;
 
 export interface NamedScore {

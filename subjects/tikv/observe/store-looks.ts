@@ -18,17 +18,20 @@ export interface PortLook {
   readonly clock: () => number;
   readonly access?: () => HttpAccess;
   readonly ports: PortMemory;
-  /** How long the good answer of a port stands; absent: not at all. */
+  /** Cache lifetime of a port's successful response. If omitted, nothing is cached. */
   readonly goodForMs?: number;
 }
 
-/** How the two ports of a store met our client. */
+/** Results of checking a store's two ports from Medic's own client. */
 export interface StorePorts {
   readonly reach: Reading<Reach>;
   readonly clientPort: Reading<ClientPort>;
 }
 
-/** How each store of the inventory met a `GET /status` and a bare connection of our own, by the store's name. */
+/**
+ * Sends `GET /status` to each store in the inventory and opens a TCP connection to its client port. Returns the results
+ * by store name.
+ */
 export async function lookAtPorts(options: PortLook, signal?: AbortSignal): Promise<ReadonlyMap<string, StorePorts>> {
   const looks = options.inventory.stores.map(async (store): Promise<[string, StorePorts]> => {
     const [reach, clientPort] = await Promise.all([
@@ -73,7 +76,7 @@ export interface StoreFacts {
   readonly witnessOf: StatusOf;
 }
 
-/** Everything known of each store of the inventory, and of those that only PD knows. */
+/** Combines everything known about each store in the inventory, and about stores that only PD knows. */
 export function storesOf({ inventory, entries, names, ports, witnessOf }: StoreFacts): Store[] {
   const ours = inventory.stores.map(({ name }) => name);
   const listed = mapReading(entries, (list) => new Map(readStores(list, names).map((one) => [one.name, one.store])));

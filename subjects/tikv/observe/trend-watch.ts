@@ -5,7 +5,7 @@ import { doesAnswer } from '../picture/look-up.js';
 import type { AnswerTimes, PdLeadership, PdStore, Scheduling, ScoreRise, Store, Trends } from '../picture.js';
 import { followScore, type NamedScore, type ScoreMemory, type ScoreName, scoresOf } from './score-memory.js';
 
-/** What a trend is made from. */
+/** The parts of a sample that trends are computed from. */
 export interface Sight {
   readonly at: Instant;
   readonly leadership: Reading<PdLeadership>;
@@ -19,8 +19,9 @@ export interface TrendWatchOptions {
 }
 
 /**
- * Turns samples into trends. One per process: it remembers. `windowMs`: how long leader counts and fallen scores are
- * remembered.
+ * Creates a stateful function that turns samples into trends. Create one per process.
+ *
+ * @param windowMs - How long leader counts and decayed scores are remembered.
  */
 export function createTrendWatch(windowMs: number, options: TrendWatchOptions = {}): (sight: Sight) => Trends {
   const risesOf = createScoreWatch(windowMs, options);
@@ -54,7 +55,7 @@ function createScoreWatch(windowMs: number, { isAsked }: TrendWatchOptions): (si
   let followed: readonly Followed[] = [];
   let looks = 0;
   return ({ at: now, stores }) => {
-    // What is high at the first look of somebody who was asked has been so for a while.
+    // In an on-demand investigation, assume that a score that is high in the first sample has been high for a while.
     const at = isAsked && looks === 0 ? instant(Date.parse(now) - windowMs) : now;
     const seen = { at, source: 'scores in PD, as watched' };
     const listed = listedStores(stores);
@@ -74,8 +75,8 @@ function createScoreWatch(windowMs: number, { isAsked }: TrendWatchOptions): (si
 }
 
 /**
- * A network score that its reporter no longer tells has decayed to 1. A store without slow_score has told this PD leader
- * nothing yet, so what it said before stands.
+ * Returns the current scores. A network score that is no longer reported has decayed to 1. A store without `slow_score`
+ * has not reported to this PD leader yet, so its previous scores are kept.
  */
 function scoresNow(listed: readonly Listed[], before: readonly Followed[]): readonly NamedScore[] {
   const told = listed.flatMap(([store, pd]) => (pd.slowScore === null ? [] : scoresOf(store, pd)));
@@ -87,7 +88,7 @@ function scoresNow(listed: readonly Listed[], before: readonly Followed[]): read
   return [...told, ...untold.map(({ name, memory }) => ({ name, score: silent.has(name.reporter) ? memory.now : 1 }))];
 }
 
-/** A rise that stands, or fell within the window. */
+/** Returns the rise if the score is still elevated or started to fall within the window. */
 function lateRise({ name, memory: { floor, now, rise } }: Followed, from: number): ScoreRise[] {
   if (!rise || (rise.fellAt !== null && Date.parse(rise.fellAt) < from)) return [];
   const { since, fellAt } = rise;
@@ -110,12 +111,12 @@ function createCountWatch(windowMs: number): (sight: Sight) => Trends['mostLeade
     const listed = listedStores(stores);
     if (!leadership.known || listed.length === 0) return gap('PD tells no leader counts', seen);
     const { leader, seenSince } = leadership.value;
-    // A new PD leader counts from nothing: its low counts are no loss.
+    // A new PD leader starts counting at zero, so its low counts are not a loss of leaders.
     const kept = reign === `${leader} ${seenSince}` ? samples : [];
     reign = `${leader} ${seenSince}`;
     const leaders = Object.fromEntries(listed.map(([name, store]) => [name, store.leaders]));
     const oldest = Date.parse(at) - windowMs;
-    // The same counts again only make the last ones younger, so a calm hour is one sample.
+    // Identical counts only refresh the last sample's timestamp, so an hour without changes takes one sample.
     const earlier = isDeepStrictEqual(kept.at(-1)?.leaders, leaders) ? kept.slice(0, -1) : kept;
     samples = [...earlier.filter((sample) => Date.parse(sample.at) >= oldest), { at, leaders }];
     return known(highest(samples.map((sample) => sample.leaders)), seen);
@@ -129,7 +130,7 @@ function highest(samples: readonly Counts[]): Counts {
   return most;
 }
 
-/** So many answers in a row are not slow by chance. */
+/** Number of consecutive responses that cannot all be slow by chance. */
 const ANSWERS = 6;
 
 interface Answered {
@@ -143,7 +144,7 @@ function createAnswerWatch(): (sight: Sight) => Readonly<Record<string, AnswerTi
   return ({ stores }) => {
     for (const { name, reach } of stores) {
       const before = last.get(name) ?? [];
-      // An answer that is only remembered is none.
+      // A cached response is not a new measurement.
       if (!reach.known || reach.value.kind !== 'answers' || before.at(-1)?.at === reach.observedAt) continue;
       const answers = [...before, { at: reach.observedAt, ms: reach.value.ms }].slice(-ANSWERS);
       last.set(name, answers);
@@ -161,7 +162,10 @@ const quickest = (answers: readonly Answered[]): number => Math.min(...answers.m
 
 type Since = Readonly<Record<string, Instant>>;
 
-/** A port that was not asked, or that may have been asked badly, stays what it was. */
+/**
+ * Updates the time since which each port has been unresponsive. A port that was not checked, or whose check is
+ * unreliable, keeps its previous state.
+ */
 function stillSilent({ at, stores }: Sight, before: Since, answers: (store: Store) => Reading<boolean>): Since {
   return Object.fromEntries(
     stores.flatMap((store): [string, Instant][] => {
@@ -173,7 +177,7 @@ function stillSilent({ at, stores }: Sight, before: Since, answers: (store: Stor
   );
 }
 
-/** Stores of schedulers that take leaders away. */
+/** Updates the time since which each store has had its leaders evicted. */
 function stillHeld({ at, scheduling }: Sight, before: Since): Since {
   if (!scheduling?.held.known) return before;
   const ids = scheduling.held.value['evict-leader-scheduler'] ?? [];

@@ -9,20 +9,23 @@ import type { TikvSettings } from '../settings.js';
 
 export interface ClusterDeps {
   readonly access: (subject: TikvSettings) => Promise<HttpAccess>;
-  /** Epoch ms. */
+  /** Returns the current time in epoch milliseconds. */
   readonly now: () => number;
 }
 
 const { requestMs } = PROFILES.real.watch;
 
-/** Beyond this logs, ages of heartbeats and Medic's own times no longer fit together. */
+/** Maximum clock skew. Beyond it, log timestamps, heartbeat ages and Medic's own times no longer line up. */
 const CLOCK_TOLERANCE_MS = 2_000;
 
-/** What Medic was held against. Others may well do; the older it is, the less is known. */
+/** The version that Medic was tested against. Others may work, but less is known about older ones. */
 const KNOWN = { major: 8, minor: 5 };
 const OLDEST = { major: 6, minor: 5 };
 
-/** PD of one subject: can it be read, is it one cluster, has it a quorum, which versions, which time. */
+/**
+ * Checks a subject's PD: whether it is readable, whether all endpoints belong to one cluster, and its quorum, versions
+ * and clocks.
+ */
 export async function clusterFindings(subject: TikvSettings, deps: ClusterDeps): Promise<Finding[]> {
   const access = await deps.access(subject).catch((error: unknown) => wordsOf(error));
   if (typeof access === 'string') return [fix(`${subject.name} access`, access)];
@@ -44,7 +47,7 @@ export async function clusterFindings(subject: TikvSettings, deps: ClusterDeps):
 interface Endpoint {
   readonly origin: string;
   readonly outcome: HttpOutcome;
-  /** As its list of members names it; `null`: it did not tell. */
+  /** Cluster ID from the endpoint's member list, or `null` if it reported none. */
   readonly clusterId: string | null;
 }
 
@@ -110,7 +113,7 @@ async function membersFindings(name: string, { inventory }: Discovered, reached:
 interface Health {
   readonly name: string;
   readonly outcome: HttpOutcome;
-  /** Its clock minus ours, estimated; `null`: it told no time. */
+  /** Estimate of the member's clock minus Medic's, or `null` if the member reported no time. */
   readonly offsetMs: number | null;
 }
 
@@ -123,7 +126,7 @@ async function lookAtHealth(
   return { name, outcome, offsetMs: outcome.kind === 'answered' ? offsetOf(outcome.date, (began + now()) / 2) : null };
 }
 
-/** `Date` is cut to whole seconds: half of one is added, which is then as much as it may be wrong. */
+/** The `Date` header is truncated to whole seconds. Adding half a second limits the error to half a second. */
 function offsetOf(date: string | undefined, middle: number): number | null {
   const said = date === undefined ? Number.NaN : Date.parse(date);
   return Number.isNaN(said) ? null : Math.round(said + 500 - middle);

@@ -12,7 +12,7 @@ import type { TikvSettings } from '../settings.js';
 
 const { requestMs } = PROFILES.real.watch;
 
-/** A lab is on one machine. */
+/** Maximum lab size, since a lab runs on one machine. */
 const MOST = { pds: 5, stores: 8 };
 
 const Scalar = z.union([z.string(), z.number()]);
@@ -22,10 +22,10 @@ const configSchema = z.object({
 });
 
 /**
- * How many members and stores, which versions, and what PD is told. Left out are times, which are those of a profile, what stops
- * PD from scheduling, and all that needs labels.
+ * Builds the cluster spec from the member and store counts, versions and PD settings. Omits durations (the profile sets
+ * those), settings that stop scheduling, and anything that needs labels.
  *
- * @throws MedicError `MEDIC_PD_UNREADABLE`
+ * @throws MedicError `MEDIC_PD_UNREADABLE`.
  */
 export async function likenessOf(
   { pd: { endpoints } }: TikvSettings,

@@ -7,10 +7,10 @@ import type { Discovered } from '../observe/discover.js';
 import type { PdSettings } from '../settings.js';
 import { TIFLASH_PORT, type TiupCluster } from './tiup.js';
 
-/** Paths of PEM files; `null`: one is needed and has to be filled in. */
+/** Paths of PEM files. `null` marks a required file that the operator has to fill in. */
 export type PemFiles = Readonly<Partial<Record<'ca' | 'cert' | 'key', string | null>>>;
 
-/** `pem`: those of the command line, before any that TiUP keeps. */
+/** Drafts a configuration from a TiUP cluster. The `pem` files from the command line take precedence over TiUP's. */
 export const sketchOfTiup = (
   { endpoints, tls, hosts }: TiupCluster,
   { from, pem }: { readonly from: string; readonly pem: PemFiles },
@@ -21,12 +21,15 @@ export const sketchOfTiup = (
   words: counted(endpoints.length, 'PD endpoint'),
 });
 
-/** `given`: as the command line names PD, which works for certain. */
+/**
+ * Drafts a configuration from a discovered cluster. `given` holds the PD settings from the command line, which are
+ * known to work.
+ */
 export function sketchOfPd(
   { clusterId, inventory }: Discovered,
   { given, pem }: { readonly given: PdSettings; readonly pem: PemFiles },
 ): Sketch {
-  // Advertised addresses may be of another scheme or network than the ones that were given and work.
+  // Advertised addresses may use a different scheme or network from the given ones, which are known to work.
   const isHttps = given.endpoints.some((url) => url.startsWith('https:'));
   const told = inventory.pd.map(({ clientUrl }) => clientUrl).filter((url) => url.startsWith('https:') === isHttps);
   const endpoints = [...new Set([...given.endpoints, ...told])];
@@ -67,7 +70,10 @@ function pdLines(endpoints: readonly string[], pem: PemFiles | undefined, server
 
 const scalar = (text: string): string => stringify(text, { lineWidth: 0 }).trim();
 
-/** Units as TiUP calls them, by the ports. PD does not show the one by which that of a TiFlash is called: it is taken for the usual. */
+/**
+ * Lists hosts with their units, named by port as TiUP does. PD does not report the port that a TiFlash unit is named
+ * after, so the default is assumed.
+ */
 function hostsOf({ pd, stores }: TikvInventory): HostSketch[] {
   const units = [
     ...pd.map(({ clientUrl }) => ({ ...addressOf(new URL(clientUrl).host), kind: 'pd' })),

@@ -7,9 +7,9 @@ import { MedicError } from '../../../src/domain/errors.js';
 type Env = Readonly<Record<string, string | undefined>>;
 
 /**
- * The `meta.yaml` of a cluster that `tiup cluster` deployed from this machine.
+ * Returns the path of `meta.yaml` for a cluster that `tiup cluster` deployed from this machine.
  *
- * @throws MedicError `MEDIC_TIUP_UNKNOWN`, with those that are there
+ * @throws MedicError `MEDIC_TIUP_UNKNOWN`, naming the clusters that exist.
  */
 export function tiupMetaFile(name: string, env: Env): string {
   const clusters = clustersFolder(env);
@@ -23,7 +23,7 @@ export function tiupMetaFile(name: string, env: Env): string {
 const META = 'meta.yaml';
 const hasMeta = (clusters: string, name: string): boolean => existsSync(join(clusters, name, META));
 
-/** Where TiUP looks, by its own variables. */
+/** Returns TiUP's clusters directory, honouring TiUP's environment variables. */
 function clustersFolder({ TIUP_COMPONENT_DATA_DIR, TIUP_HOME }: Env): string {
   const data = TIUP_COMPONENT_DATA_DIR || join(TIUP_HOME || join(homedir(), '.tiup'), 'storage', 'cluster');
   return join(data, 'clusters');

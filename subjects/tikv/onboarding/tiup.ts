@@ -5,13 +5,13 @@ import { parseYaml, readConfigText } from '../../../src/config/yaml-file.js';
 import { addressOf, addressText } from '../../../src/subject/address.js';
 import type { HostSketch } from '../../../src/subject/onboarding.js';
 
-/** Of its old protocol; TiUP names the unit by it. */
+/** Default port of TiFlash's legacy protocol. TiUP names the unit after it. */
 export const TIFLASH_PORT = 9000;
 
 const Port = z.int().min(1).max(65_535);
 const Server = z.object({
   host: z.string().min(1),
-  /** Where TiUP itself reaches the host, when members know it by another address. */
+  /** The address that TiUP uses for the host, if the members know it by a different one. */
   manage_host: z.string().optional(),
   ssh_port: Port.optional(),
 });
@@ -30,23 +30,26 @@ const Topology = z
     tiflash_servers: z.array(Server.extend({ tcp_port: Port.default(TIFLASH_PORT) })).default([]),
   })
   .describe('a topology of TiUP');
-/** What `tiup cluster` keeps of a cluster has the topology inside. */
+/** The metadata that `tiup cluster` stores for a cluster, which contains the topology. */
 const Meta = z.object({ user: z.string().optional(), topology: Topology }).describe('a cluster of TiUP');
 const Either = z.looseObject({ topology: z.unknown().optional() }).describe('a topology of TiUP');
 
-/** What a TiUP topology says that Medic needs. Everything else of it (TiDB, monitoring, ...) is left out. */
+/** The parts of a TiUP topology that Medic needs. The rest, such as TiDB and monitoring, is ignored. */
 export interface TiupCluster {
-  /** Origins of PD. */
+  /** PD origins. */
   readonly endpoints: readonly string[];
-  /** Absent: plain HTTP. `null`: TiUP does not keep the file beside this one. */
+  /**
+   * Certificate paths. Omitted for plain HTTP. A path is `null` if TiUP does not store that file next to the topology.
+   */
   readonly tls?: Readonly<Record<'ca' | 'cert' | 'key', string | null>>;
-  /** Hosts with the units that TiUP makes there; each host once, in the order of the file. */
+  /** Hosts with the units that TiUP creates on them. Each host appears once, in file order. */
   readonly hosts: readonly HostSketch[];
 }
 
 /**
- * Reads the topology of `tiup cluster deploy`, or the `meta.yaml` that TiUP keeps of a cluster, with the certificates beside it.
- * Throws `MEDIC_CONFIG_*` with line and column.
+ * Reads a `tiup cluster deploy` topology or a cluster's `meta.yaml`, and locates the certificates next to it.
+ *
+ * @throws MedicError `MEDIC_CONFIG_*` with the line and column.
  */
 export async function loadTiup(path: string): Promise<TiupCluster> {
   const { text } = await readConfigText(path);
@@ -63,7 +66,9 @@ export async function loadTiup(path: string): Promise<TiupCluster> {
   };
 }
 
-/** `ca.pem` beside them is the private key of the CA: TiUP signs with it, and nobody else needs it. */
+/**
+ * Locates the certificates. `ca.pem` in the same directory is the CA's private key, which only TiUP needs for signing.
+ */
 const certificatesIn = (folder: string): NonNullable<TiupCluster['tls']> => ({
   ca: keptIn(folder, 'tls', 'ca.crt'),
   cert: keptIn(folder, 'tls', 'client.crt'),
@@ -80,7 +85,7 @@ function hostsOf({ user, topology }: z.infer<typeof Meta>, identity: string | nu
   const units = [
     ...pd_servers.map((server) => ({ ...server, unit: `pd-${server.client_port}` })),
     ...tikv_servers.map((server) => ({ ...server, ...advertised(server), unit: `tikv-${server.port}` })),
-    // PD shows another port of it than its unit is named by.
+    // A TiFlash unit is named after a different port from the one that PD reports.
     ...tiflash_servers.map((server) => ({ ...server, unit: `tiflash-${server.tcp_port}` })),
   ].map((server) => ({ ...server, host: addressOf(server.host).host }));
   const first = units.filter(({ host }, index) => units.findIndex((other) => other.host === host) === index);
@@ -97,6 +102,6 @@ function hostsOf({ user, topology }: z.infer<typeof Meta>, identity: string | nu
   }));
 }
 
-/** The address by which PD knows a store. */
+/** Returns the address that the store advertises to PD, if one is set. */
 const advertised = ({ advertise_addr }: { readonly advertise_addr?: string }): { host: string } | object =>
   advertise_addr ? { host: advertise_addr } : {};

@@ -6,9 +6,9 @@ import type { PdSettings } from '../settings.js';
 type Env = Readonly<Record<string, string | undefined>>;
 
 /**
- * Certificates and token for a PD, from where medic.yaml says that they are.
+ * Reads PD's certificates and token from the locations in medic.yaml.
  *
- * @throws MedicError `MEDIC_SECRET_MISSING`, `MEDIC_TLS_UNUSABLE`, which name the place
+ * @throws MedicError `MEDIC_SECRET_MISSING` or `MEDIC_TLS_UNUSABLE`, naming the location.
  */
 export async function readAccess({ tls, token }: PdSettings, env: Env): Promise<HttpAccess> {
   const texts = tls && (await readTls(tls, env));

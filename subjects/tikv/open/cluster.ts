@@ -25,15 +25,16 @@ import type { TikvSettings } from '../settings.js';
 import { readAccess } from './access.js';
 import { unitsOf } from './units-of.js';
 
-/** A login by ssh takes its time, whatever the pace of the samples. */
+/** Minimum timeout for host commands. An SSH login takes time, however short the sample interval is. */
 const LOGIN_MS = 8_000;
 
-/** Between two discoveries of who is there. */
+/** Minimum time between membership discoveries. */
 const DISCOVER_MS = 60_000;
 
 /**
- * A cluster that Medic did not make: known from its PD, looked at gently, without a client of its own, and with those hosts
- * to which medic.yaml gives a way. Who is there is remembered, so that a PD that is down at the start hides nobody.
+ * Opens a cluster that Medic did not create. Medic discovers it through PD, polls it at a limited rate, runs no probe
+ * client, and uses only the hosts that medic.yaml gives access to. The inventory is stored, so the members are known
+ * even if PD is down at startup.
  */
 export async function openCluster(settings: TikvSettings, deps: OpenDeps): Promise<OpenSubject<TikvPicture>> {
   const { hosts } = deps;
@@ -137,10 +138,10 @@ interface EyesDeps {
   readonly clients: ClientsWatch | null;
 }
 
-/** A login in each sample would fill their logs, and nothing that files a ticket needs their word. */
+/** An SSH login in every sample would flood the hosts' logs, and no check that opens a ticket needs host data. */
 const ONLY_FOR_TICKETS = `${NOT_AVAILABLE}hosts are asked for tickets only`;
 
-/** With access that is renewed, and without questions that are too heavy for a cluster at work. */
+/** Wraps the observer to refresh credentials and to refuse requests that are too expensive for a production cluster. */
 const careful = (eyes: FleetEyes, access: Renewed<HttpAccess>): SubjectEyes<TikvPicture> => ({
   ...eyes,
   async observe(tier, signal, proving) {
@@ -150,10 +151,13 @@ const careful = (eyes: FleetEyes, access: Renewed<HttpAccess>): SubjectEyes<Tikv
   http: (call, signal) => (isHeavy(call, eyes.last()) ? Promise.resolve(TOO_HEAVY) : eyes.http(call, signal)),
 });
 
-/** With so few regions their lists are short. */
+/** Up to this many regions, PD's region lists are small enough to fetch. */
 const FEW_REGIONS = 1_000;
 
-/** PD writes whole regions, without a limit: all of them, those that a check finds, those of one store. */
+/**
+ * Detects requests for which PD returns an unlimited list of whole regions: all regions, the results of a check, or one
+ * store's regions.
+ */
 function isHeavy({ api, path }: HttpCall, picture: TikvPicture | null): boolean {
   if (api !== 'pd') return false;
   if (/^\/pd\/api\/v1\/regions\/?(\?|$)/.test(path)) return true;

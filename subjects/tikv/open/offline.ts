@@ -6,7 +6,7 @@ import type { Found } from '../observe/fleet-eyes.js';
 import type { TikvSettings } from '../settings.js';
 import { unitsOf } from './units-of.js';
 
-/** By what commands about a cluster are classified, with the members that were found before. */
+/** Returns the rules that classify commands for a cluster, using the previously discovered members. */
 export async function rulesOffline({ name, pd, hosts }: TikvSettings, memory: Memory): Promise<SubjectRules> {
   const found = (await memory.read()) as Found | null;
   const inventory = found?.inventory ?? unseenInventory(pd.endpoints);

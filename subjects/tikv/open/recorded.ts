@@ -3,7 +3,9 @@ import { fleetTikv } from '../fleet.js';
 import type { TikvPicture } from '../picture.js';
 import { TIKV } from '../subject.js';
 
-/** A cluster of which one picture is left: no host, no endpoint but those that the picture names. */
+/**
+ * Opens a subject from one recorded cluster state. It has no hosts, and only the endpoints that the recording names.
+ */
 export function openRecorded(picture: TikvPicture): OpenSubject<TikvPicture> {
   const { units, vitals } = picture;
   const silent = { status: null, body: '', failure: 'nothing is asked in a what-if', node: null };

@@ -4,8 +4,8 @@ import { serviceOf } from '../../shared/processes/service-of.js';
 import type { InventoryStore, TikvInventory } from '../inventory.js';
 
 /**
- * The units that run the nodes of a cluster, on hosts with a way to them. A unit is known by the port of its node, as
- * TiUP names them (`tikv-20160`, `pd-2379`); the only unit of a host with one node needs no such name.
+ * Returns the units that run a cluster's nodes on accessible hosts. A unit is matched by its node's port, following
+ * TiUP's naming (`tikv-20160`, `pd-2379`). If a host has one node and one unit, the unit can have any name.
  */
 export function unitsOf({ pd, stores }: TikvInventory, hosts: readonly HostSettings[]): readonly Service[] {
   const nodes = [
@@ -30,7 +30,7 @@ interface Wanted {
 
 function unitFor({ port, engine }: Wanted, services: readonly string[], isAlone: boolean): string | null {
   const names = services.map((service) => service.replace(/\.service$/, ''));
-  // TiUP names a TiFlash by another port than the one that PD knows.
+  // TiUP names a TiFlash unit after a different port from the one that PD knows.
   const byPort = names.find((name) => (engine ? name.startsWith(`${engine}-`) : name.endsWith(`-${port}`)));
   return byPort ?? (isAlone && names.length === 1 ? (names[0] ?? null) : null);
 }

@@ -1,15 +1,19 @@
 import type { ServedByStore, ServedRequests, TikvPicture } from '../picture.js';
 
-/** Fewer requests than this say nothing about a store. */
+/** Minimum number of requests needed to assess a store. */
 const LEAST_REQUESTS = 20;
-/** Of its requests: a leader that moves costs fewer. */
+/** Fraction of failed requests at which a store counts as failing. A leader transfer causes fewer failures. */
 const FAILING_SHARE = 0.1;
-/** No client minds less. */
+/** Latency below this does not matter to any client. */
 const SLOW_P50_MS = 30;
 const SLOW_P99_MS = 250;
 const TIMES_USUAL = 5;
 
-/** How clients of a store are served beside what is usual: `ok`, or in words what is wrong. `null`: too little is known. */
+/**
+ * Compares a store's client metrics with their usual values.
+ *
+ * @returns `ok`, a description of the problem, or `null` if there is too little data.
+ */
 export function troubleOfClients({ now, usual }: ServedByStore): string | 'ok' | null {
   const asked = now.served + now.failed;
   if (asked < LEAST_REQUESTS || usual === null) return null;
@@ -27,7 +31,10 @@ const isSlow = (now: number | null, usual: number | null, fromMs: number): boole
 
 const MOST_STORES = 6;
 
-/** `clients: tikv-2 4 of 50 fail, p99 900 ms (usually 0, 14 ms); 3 others 0 fail, p99 15 ms`; `null`: nobody tells. */
+/**
+ * Summarizes the client metrics, for example `clients: tikv-2 4 of 50 fail, p99 900 ms (usually 0, 14 ms); other stores
+ * 0 fail, p99 15 ms`. Returns `null` if there is no source of client metrics.
+ */
 export function clientsLine({ vitals: { clients } }: TikvPicture): string | null {
   if (!clients) return null;
   if (!clients.known) return clients.reason;

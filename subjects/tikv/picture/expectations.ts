@@ -7,14 +7,14 @@ import { isTiFlashStore } from './engine.js';
 import { ageIn, pdNamed, timesOf } from './look-up.js';
 import { pdOpinionOf } from './pd-opinion.js';
 
-/** What in a picture of TiKV looks wrong and is as it should be. */
+/** Lists the conditions in a TiKV cluster state that look wrong but are expected. */
 export const expectationsOf = (picture: TikvPicture): readonly Expectation[] => [
   ...plannedStops(picture),
   ...coldStart(picture),
   ...evenByScore(picture),
 ];
 
-/** The host says that somebody asked for the end of the process. */
+/** Finds processes that the host reports as stopped on request. */
 function plannedStops({ vitals }: TikvPicture): Expectation[] {
   return [...vitals.stores, ...vitals.pd].flatMap(({ name, witness }) =>
     witness.known && witness.value.state === 'exited' && witness.value.stoppedByRequest
@@ -24,9 +24,9 @@ function plannedStops({ vitals }: TikvPicture): Expectation[] {
 }
 
 /**
- * A PD whose leader has just started schedules nothing until 80 % of all regions, and of those of each store, have
- * reported, for at most five minutes (PD: the coordinator's wait for its prepare checker). It has no target: it excuses
- * that nothing moves, never a PD that does not serve.
+ * Detects a PD cold start. A newly started leader schedules nothing until 80% of all regions, and of each store's
+ * regions, have reported, or for at most five minutes (the PD coordinator waits for its prepare checker). The
+ * expectation has no target, because it explains only a lack of scheduling and never an unavailable PD.
  */
 function coldStart(picture: TikvPicture): Expectation[] {
   const { leadership } = picture.vitals;
@@ -41,7 +41,7 @@ function coldStart(picture: TikvPicture): Expectation[] {
   return [{ kind: 'cold-start', target: null, reason }];
 }
 
-/** PD balances scores, not counts: with weights or sizes that differ, equal scores mean uneven counts. */
+/** PD balances scores, not counts. With different weights or sizes, equal scores mean uneven counts. */
 function evenByScore(picture: TikvPicture): Expectation[] {
   const opinions = picture.vitals.stores
     .filter((store) => !isTiFlashStore(store))
@@ -66,7 +66,7 @@ const COUNTED: readonly {
   { what: 'regions', count: (store) => store.regions, score: (store) => store.regionScore },
 ];
 
-/** Scores nearer than this are equal: PD moves nothing for less than its tolerance. */
+/** Scores within this fraction of each other count as equal. PD moves nothing for a difference below its tolerance. */
 const EQUAL_WITHIN = 0.1;
 
 function areEqual(scores: readonly number[]): boolean {

@@ -4,8 +4,8 @@ import type { TikvPicture } from '../picture.js';
 import { pdNamed, storeNamed, witnessOf } from './look-up.js';
 
 /**
- * Who a node is: its id as PD knows it, and the process by its start. PD may be the patient, so its id is `unknown` then;
- * the witness alone identifies a process.
+ * Returns the facts that identify a node: its ID in PD and its process start time. If PD itself is down, the ID is
+ * `unknown` and the process status alone identifies the process.
  */
 export function identityOf(picture: TikvPicture, target: Target): readonly BasisFact[] {
   const witness = witnessOf(picture, target);

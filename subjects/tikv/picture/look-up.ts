@@ -4,7 +4,7 @@ import type { ProcessStatus } from '../../shared/processes/status.js';
 import type { PdMember, Reach, Store, TikvPicture } from '../picture.js';
 import { type ClusterTimes, PROFILES } from '../profiles.js';
 
-/** The thresholds that apply to this picture. */
+/** Returns the time thresholds that apply to this cluster state. */
 export const timesOf = ({ profile }: TikvPicture): ClusterTimes => PROFILES[profile].cluster;
 
 export const storeNamed = ({ vitals }: TikvPicture, name: Target): Store | null =>
@@ -13,13 +13,13 @@ export const storeNamed = ({ vitals }: TikvPicture, name: Target): Store | null 
 export const pdNamed = ({ vitals }: TikvPicture, name: Target): PdMember | null =>
   vitals.pd.find((member) => member.name === name) ?? null;
 
-/** The host's word on a node of either kind. */
+/** Returns the process status of a store or PD member, as reported by its host. */
 export function witnessOf(picture: TikvPicture, node: Target): Reading<ProcessStatus> {
   const found = storeNamed(picture, node) ?? pdNamed(picture, node);
   return found?.witness ?? notInPicture(picture, node);
 }
 
-/** Our own client's look at a node of either kind. */
+/** Returns the result of Medic's own request to a store or PD member. */
 export function reachOf(picture: TikvPicture, node: Target): Reading<Reach> {
   const found = storeNamed(picture, node) ?? pdNamed(picture, node);
   return found?.reach ?? notInPicture(picture, node);
@@ -27,7 +27,7 @@ export function reachOf(picture: TikvPicture, node: Target): Reading<Reach> {
 
 export const doesAnswer = (reach: Reach): boolean => reach.kind === 'answers' && reach.status === 200;
 
-/** Milliseconds from then to the picture; negative when it lies after it. */
+/** Returns the milliseconds from `then` to the time of the cluster state. Negative if `then` is later. */
 export const ageIn = ({ at }: TikvPicture, then: Instant): number => Date.parse(at) - Date.parse(then);
 
 const notInPicture = ({ at }: TikvPicture, node: Target): Gap =>

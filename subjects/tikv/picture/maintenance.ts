@@ -5,12 +5,15 @@ import { isMixed } from './versions.js';
 
 const EVICT = 'evict-leader-scheduler';
 
-/** TiUP waits for so long at most until the leaders of a store have left (`--transfer-timeout`), and then restarts it. */
+/** Maximum time that TiUP waits for leaders to leave a store (`--transfer-timeout`) before restarting it. */
 const LONGEST_MS = 15 * 60_000;
 
 /**
- * The store whose leaders somebody takes away to restart it: TiUP and the operator of Kubernetes do so, store after store, in an
- * upgrade or a reload. `null`: none, several at once, or one that was forgotten. What an eviction does not cause it does not explain.
+ * Returns the store whose leaders are being evicted for a planned restart. TiUP and the Kubernetes operator do this one
+ * store at a time during an upgrade or reload. An eviction explains only the symptoms that it causes.
+ *
+ * @returns `null` if there is no eviction, several stores are evicted, or the eviction is old enough to have been
+ *   forgotten.
  */
 export function storeInHand(picture: TikvPicture): Target | null {
   const { scheduling, trends, stores } = picture.vitals;
@@ -20,7 +23,9 @@ export function storeInHand(picture: TikvPicture): Target | null {
   return stores.find(({ pd }) => pd.known && pd.value?.id === id)?.name ?? null;
 }
 
-/** Versions of stores and of PD's leader, when an upgrade is under way, or has stopped half-way. */
+/**
+ * Returns the versions of the stores and the PD leader if they differ because an upgrade is in progress or has stalled.
+ */
 export function mixedVersions({ vitals: { leadership, stores } }: TikvPicture): readonly string[] {
   const pd = distinct([leadership.known ? leadership.value.version : undefined]);
   const ofStores = distinct(stores.map((store) => (store.pd.known ? store.pd.value?.version : undefined)));
@@ -31,7 +36,7 @@ const distinct = (told: readonly (string | undefined)[]): string[] => [
   ...new Set(told.flatMap((version) => (version ? [version.replace(/^v/, '')] : []))),
 ];
 
-/** What BR and TiDB Lightning pause together while they restore or import, and resume at their end. */
+/** Schedulers that BR and TiDB Lightning pause together during a restore or import, and resume afterwards. */
 const PAUSED_BY_IMPORTS = ['balance-leader-scheduler', 'balance-region-scheduler', 'balance-hot-region-scheduler'];
 
 export const isImportLike = ({ vitals: { scheduling } }: TikvPicture): boolean => {

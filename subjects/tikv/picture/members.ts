@@ -2,7 +2,7 @@ import type { Target } from '../../../src/domain/ids.js';
 import { addressOf } from '../../../src/subject/address.js';
 import type { TikvPicture } from '../picture.js';
 
-/** Every node with the address at which others find its host. */
+/** Lists every node with the address that other nodes use for its host. */
 export const membersOf = ({ vitals }: TikvPicture): readonly { readonly name: Target; readonly address: string }[] => [
   ...vitals.pd.map(({ name, clientUrl }) => ({ name, address: new URL(clientUrl).hostname })),
   ...vitals.stores.flatMap(({ name, pd }) =>

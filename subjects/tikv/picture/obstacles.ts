@@ -5,18 +5,21 @@ import type { TikvPicture } from '../picture.js';
 import { wayOf, wayWords } from './round-trips.js';
 import { hostStateOf } from './volumes.js';
 
-/** `packet-filter`: a firewall rule that blocks connections between members. `slow-queue`: a shaper that delays a host's traffic. */
+/**
+ * `packet-filter` is a firewall rule that blocks connections between members. `slow-queue` is a traffic shaper that
+ * delays a host's traffic.
+ */
 export type ObstacleKind = 'packet-filter' | 'slow-queue';
 
 export const OBSTACLE_KINDS: readonly ObstacleKind[] = ['packet-filter', 'slow-queue'];
 
 /** A firewall rule or a queue that is shown to harm traffic between members. */
 export interface Obstacle {
-  /** A node on the host that has it. */
+  /** A node on the host that has the rule or queue. */
   readonly node: Target;
   /** `INPUT -s 10.0.1.4/32 -j DROP`, `host0 tbf rate 256Kbit burst 1600b lat 262ms` */
   readonly name: string;
-  /** What was measured. */
+  /** The measurement that shows the harm. */
   readonly evidence: string;
   /** The nodes whose connections it harms. */
   readonly affects: readonly Target[];
@@ -26,11 +29,14 @@ export interface Obstacle {
   readonly opensPort: boolean;
 }
 
-/** What is known about one kind of obstacle on a node's host. With no obstacle and no doubt, that kind is ruled out there. */
+/**
+ * The result of checking a node's host for one kind of host fault. That kind is ruled out if `obstacles` is empty and
+ * `doubt` is `null`.
+ */
 export interface ObstacleCheck {
-  /** In the order in which they are to be deleted. */
+  /** Listed in deletion order. */
   readonly obstacles: readonly Obstacle[];
-  /** Why there may be another one; `null` if there is none. */
+  /** The reason why there may be another fault, or `null` if there is no such reason. */
   readonly doubt: string | null;
 }
 
@@ -58,7 +64,10 @@ function checkRules(picture: TikvPicture, node: Target, { rules, rulesGap }: Hos
   };
 }
 
-/** A rule that closes a port, and that some stores get past, is the end of a list of allowed addresses. */
+/**
+ * Checks whether a rule is the final deny of an allowlist, meaning that it closes a port but some stores still get
+ * through.
+ */
 function isAllowlist({ units = [], vitals }: TikvPicture, { scope, connections }: RuleFinding): boolean {
   const hostOf = (name: Target) => units.find((unit) => unit.node === name)?.host;
   const targets = new Set(connections.map(({ to }) => hostOf(to)));
@@ -67,7 +76,7 @@ function isAllowlist({ units = [], vitals }: TikvPicture, { scope, connections }
   return scope === 'ports' && targets.size === 1 && vitals.stores.some(({ name }) => getsPast(hostOf(name)));
 }
 
-/** A queue is blamed only while it holds packets back and the host's round trips are worse than those of other hosts. */
+/** Blames a queue only while it is delaying packets and the host's round trips are worse than those of other hosts. */
 function checkQueues(picture: TikvPicture, node: Target, { queues, rulesGap }: HostTraffic): ObstacleCheck {
   if (queues === null) return { obstacles: [], doubt: `the queues on the host of ${node} could not be read` };
   const way = wayOf(picture, node);
@@ -94,7 +103,7 @@ function checkQueues(picture: TikvPicture, node: Target, { queues, rulesGap }: H
   return { obstacles, doubt: unclear ?? (isHarmed ? rulesGap : null) };
 }
 
-/** Returns the obstacles of one kind, on any host, that harm a node. Those on its own host come first. */
+/** Returns the host faults of one kind, on any host, that affect a node. Those on its own host come first. */
 export function listObstaclesAgainst(picture: TikvPicture, node: Target, kind: ObstacleKind): readonly Obstacle[] {
   const { units = [] } = picture;
   const ownHost = units.find((unit) => unit.node === node)?.host;
@@ -104,7 +113,10 @@ export function listObstaclesAgainst(picture: TikvPicture, node: Target, kind: O
     .filter(({ affects }) => affects.includes(node));
 }
 
-/** Returns the node on whose host to look for what harms this one: where an obstacle is shown, else where a rule may apply. */
+/**
+ * Returns the node whose host to inspect for faults that affect this node. Prefers a host with a confirmed fault, then
+ * one with a rule that may apply.
+ */
 export function whereObstructed(picture: TikvPicture, node: Target): Target {
   const [shown] = OBSTACLE_KINDS.flatMap((kind) => listObstaclesAgainst(picture, node, kind));
   if (shown) return shown.node;
@@ -118,7 +130,7 @@ export function whereObstructed(picture: TikvPicture, node: Target): Target {
 
 const MAX_LISTED = 40;
 
-/** Returns one line about the rules and queues that harm traffic, or may; no line if there are none. */
+/** Returns one line about the rules and queues that harm or may harm traffic, or no line if there are none. */
 export function summariseObstacles(picture: TikvPicture): readonly string[] {
   const nodes = [...new Map(picture.units?.map(({ host, node }) => [host, node])).values()];
   const parts = nodes.flatMap((node) => {

@@ -3,14 +3,16 @@ import { isUnavailable } from '../../../src/domain/monitor/reading.js';
 import type { Scheduling, TikvPicture } from '../picture.js';
 import { storeInHand } from './maintenance.js';
 
-/** Schedulers that a person adds for a purpose and takes away again; PD has none of them by itself. */
+/** Schedulers that operators add temporarily. PD has none of them by default. */
 const ADDED_BY_HAND = /^(evict-leader|grant-leader|grant-hot-region|shuffle-|scatter-range|random-merge)/;
 
-/** Schedulers that move leaders or replicas because somebody added them. `null`: PD did not tell. */
+/**
+ * Returns the manually added schedulers that move leaders or replicas, or `null` if PD did not report its schedulers.
+ */
 export const foreignSchedulers = ({ schedulers }: Scheduling): readonly string[] | null =>
   schedulers.known ? schedulers.value.filter((name) => ADDED_BY_HAND.test(name)) : null;
 
-/** The same without what belongs to a restart that is under way. */
+/** Returns the manually added schedulers, excluding an eviction that belongs to a restart in progress. */
 export function forgottenSchedulers(picture: TikvPicture): readonly string[] | null {
   const isInHand = storeInHand(picture) !== null;
   return (
@@ -19,7 +21,7 @@ export function forgottenSchedulers(picture: TikvPicture): readonly string[] | n
   );
 }
 
-/** What PD ships with (v8.5), for every limit of which a fraction keeps PD from moving anything. */
+/** PD v8.5 defaults for the limits that stop scheduling when they are set too low. */
 export const SHIPPED_LIMITS = {
   'leader-schedule-limit': 4,
   'region-schedule-limit': 2048,
@@ -27,25 +29,25 @@ export const SHIPPED_LIMITS = {
 } as const;
 export type LimitName = keyof typeof SHIPPED_LIMITS;
 
-/** Peers that a store takes, or gives away, in a minute. */
+/** Default number of peers that a store may add or remove per minute. */
 export const SHIPPED_STORE_LIMIT = 15;
-/** Below a tenth of what PD ships with nothing moves that anybody could wait for. */
+/** Below 10% of the default, peers move too slowly to be useful. */
 const STRANGLED_BELOW = SHIPPED_STORE_LIMIT / 10;
 
 export const STORE_LIMITS = ['add-peer', 'remove-peer'] as const;
 export type StoreLimitName = (typeof STORE_LIMITS)[number];
 
-/** What PD gives every store, for leaders and for regions. */
+/** Default leader weight and region weight of a store. */
 export const SHIPPED_WEIGHT = 1;
 
-/** One thing that keeps PD from moving leaders or replicas. */
+/** A setting that prevents PD from moving leaders or replicas. */
 export type Brake =
   | { readonly kind: 'paused'; readonly scheduler: string }
   | { readonly kind: 'limit'; readonly limit: LimitName }
   | { readonly kind: 'halt' }
-  /** A leader weight of 0: PD takes the store's leaders away and gives it none. */
+  /** A leader weight of 0, which makes PD move all leaders off the store and assign it none. */
   | { readonly kind: 'leader-weight'; readonly store: string }
-  /** `store`: by our name. */
+  /** `store` is Medic's name for the store. */
   | {
       readonly kind: 'store-limit';
       readonly store: string;
@@ -53,7 +55,7 @@ export type Brake =
       readonly rate: number;
     };
 
-/** `null`: not all of it could be read, and what could is in order. */
+/** Lists the scheduling blockers. Returns `null` if none were found but part of the configuration could not be read. */
 export function brakesIn(picture: TikvPicture): readonly Brake[] | null {
   const { paused, limits } = picture.vitals.scheduling;
   const brakes: readonly Brake[] = [
@@ -63,7 +65,7 @@ export function brakesIn(picture: TikvPicture): readonly Brake[] | null {
     ...strangledStores(picture),
     ...weightless(picture),
   ];
-  // What a version of PD does not have cannot be set there.
+  // A setting that this PD version does not support cannot have been set.
   const isTold = (reading: Reading<unknown>) => reading.known || isUnavailable(reading);
   return brakes.length === 0 && !(isTold(paused) && isTold(limits)) ? null : brakes;
 }
@@ -83,7 +85,7 @@ export function brakeWords(brake: Brake): string {
   }
 }
 
-/** What the present limit is; `null`: PD did not tell. */
+/** Returns the current value of a limit, or `null` if PD did not report it. */
 export function limitOf({ limits }: Scheduling, name: LimitName): number | null {
   if (!limits.known) return null;
   const { leaders, regions, replicas } = limits.value;
@@ -92,7 +94,7 @@ export function limitOf({ limits }: Scheduling, name: LimitName): number | null 
   ];
 }
 
-/** Peers a minute of one store; `null`: PD did not tell. */
+/** Returns a store's limit in peers per minute, or `null` if PD did not report it. */
 export function storeLimitOf(picture: TikvPicture, store: string, name: StoreLimitName): number | null {
   const id = idsOf(picture).find((one) => one.name === store)?.id;
   return id === undefined ? null : rateOf(picture, id, name);

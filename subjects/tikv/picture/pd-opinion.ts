@@ -2,19 +2,19 @@ import { ageWords } from '../../shared/verdicts/age.js';
 import type { PdLeadership, PdStore, Store, TikvPicture } from '../picture.js';
 import { ageIn, doesAnswer, timesOf } from './look-up.js';
 
-/** What PD thinks of a store, with PD's own blindness taken out. */
+/** PD's view of a store, corrected for what PD cannot know yet. */
 export type PdOpinion =
-  /** Nothing can be concluded: PD is unreadable, or its leader is too new to know. */
+  /** No conclusion is possible, because PD is unreadable or its leader is too new. */
   | { readonly kind: 'unknown'; readonly why: string }
-  /** PD does not list it: never joined, or removed. */
+  /** PD does not list the store. It never joined or was removed. */
   | { readonly kind: 'unlisted' }
-  /** `silentMs`: since its last heartbeat; `null`: there never was one. */
+  /** `silentMs` is the time since the last heartbeat, or `null` if there never was one. */
   | { readonly kind: 'listed'; readonly store: PdStore; readonly silentMs: number | null };
 
 /**
- * A PD leader keeps heartbeats in memory. One that has just taken over shows every store as Disconnected, with ages of
- * minutes, until it has had a heartbeat of each; so silence counts from its first moment, and before a store could have
- * become Disconnected under this leader nothing is known.
+ * Returns PD's view of a store. A PD leader keeps heartbeats in memory. A new leader shows every store as Disconnected,
+ * with heartbeats minutes old, until it hears from each. Silence is therefore counted from the takeover, and the result
+ * is unknown until a store could have become Disconnected under this leader.
  */
 export function pdOpinionOf(picture: TikvPicture, { pd }: Store): PdOpinion {
   if (!pd.known) return { kind: 'unknown', why: `PD unreadable: ${pd.reason}` };
@@ -25,23 +25,25 @@ export function pdOpinionOf(picture: TikvPicture, { pd }: Store): PdOpinion {
   return { kind: 'listed', store: pd.value, silentMs: lastHeartbeat === null ? null : ageIn(picture, lastHeartbeat) };
 }
 
-/** `Up`, and heard of within the time after which PD would call it Disconnected. */
+/** Checks that the store is `Up` and that its last heartbeat is within PD's Disconnected threshold. */
 export function isFreshlyUp(picture: TikvPicture, opinion: PdOpinion): boolean {
   if (opinion.kind !== 'listed' || opinion.store.state !== 'Up') return false;
   return opinion.silentMs !== null && opinion.silentMs <= timesOf(picture).disconnectedMs;
 }
 
-/** Our own client gets no answer of it, or PD has had no heartbeat for long. */
+/**
+ * Checks whether the store is not responding to Medic's own client, or PD has had no heartbeat from it for a long time.
+ */
 export function isLost(picture: TikvPicture, store: Store): boolean {
   if (store.reach.known && !doesAnswer(store.reach.value)) return true;
   const opinion = pdOpinionOf(picture, store);
   if (opinion.kind !== 'listed') return false;
-  // One that dies while it is removed stays Offline.
+  // A store that dies while it is being removed stays Offline.
   const isOverdue = opinion.silentMs === null || opinion.silentMs > timesOf(picture).disconnectedMs;
   return isSilent(opinion.store) || (opinion.store.state === 'Offline' && isOverdue);
 }
 
-/** Why the PD leader cannot know better yet; `null` when it can. */
+/** Returns the reason why the PD leader's information may still be incomplete, or `null` if it can be trusted. */
 export function youthOfLeader(picture: TikvPicture, withinMs: number): string | null {
   const { leadership } = picture.vitals;
   if (!leadership.known) return `PD unreadable: ${leadership.reason}`;
@@ -63,13 +65,16 @@ function blindnessOf(picture: TikvPicture, store: PdStore): string | null {
   return `PD's leader ${leadership.value.leader ?? '-'} is known for ${ageWords(ledMs)} and had no heartbeat of it yet`;
 }
 
-/** The scores of a store are in the leader's memory only, so a score means that this very leader had a heartbeat. */
+/**
+ * Checks whether the current leader has had a heartbeat from the store. Scores exist only in the leader's memory, so a
+ * score proves that it has.
+ */
 function hasHeardOf({ seenSince, seenBy }: PdLeadership, { lastHeartbeat, slowScore }: PdStore): boolean {
   if (lastHeartbeat !== null && lastHeartbeat >= seenSince) return true;
   return seenBy === 'first-look' && slowScore !== null;
 }
 
-/** A store registers first and sends its first heartbeat one interval later; until then PD calls it Down. */
+/** A store sends its first heartbeat one interval after it registers. Until then PD reports it as Down. */
 function firstHeartbeatNotDue(picture: TikvPicture, { startedAt }: PdStore): string | null {
   if (startedAt === null) return null;
   const sinceStart = ageIn(picture, startedAt);

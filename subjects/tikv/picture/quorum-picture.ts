@@ -11,7 +11,7 @@ import { type PdOpinion, pdOpinionOf, youthOfLeader } from './pd-opinion.js';
 import { memberWords, pdMajority } from './pd-quorum.js';
 import { reachWords } from './words.js';
 
-/** Groups and members for the quorum kernel: each region, and PD itself. */
+/** Builds the groups and members for the quorum check. There is one group per region and one for PD itself. */
 export function quorumPictureOf(picture: TikvPicture): QuorumPicture {
   const { placement, vitals } = picture;
   const regions = placement.known ? placement.value.regions : [];
@@ -27,7 +27,7 @@ export function quorumPictureOf(picture: TikvPicture): QuorumPicture {
   };
 }
 
-/** Regions that were not listed: proven by counts, or not known. */
+/** Describes the regions that were not listed, which are either verified by counts or unknown. */
 function otherGroups(picture: TikvPicture): Pick<QuorumPicture, 'alike' | 'unlisted'> {
   const { placement, vitals } = picture;
   const stores = vitals.stores.filter((store) => !isTiFlashStore(store)).map(({ name }) => name);
@@ -50,7 +50,7 @@ function pdGroup(picture: TikvPicture): Group {
   return { id: 'pd', ...pdMajority(picture), behind: [] };
 }
 
-/** A pending or down peer holds no usable copy, although its process may live. */
+/** A pending or down peer has no usable replica, even if its process is running. */
 function regionGroup({ id, voters, pending, down }: PlacedRegion): Group {
   return {
     id: `region-${id}`,
@@ -72,8 +72,9 @@ function storeMember(picture: TikvPicture, store: Store): Member {
 }
 
 /**
- * `yes` needs PD's fresh heartbeat and a running process. PD believes in a dead store for a while, so `no` needs two of
- * PD, our own client and the host to agree; everything else is not known.
+ * Decides whether a store is alive. `yes` requires a fresh heartbeat in PD and a running process. PD reports a dead
+ * store as Up for a while, so `no` requires agreement from any two of PD, Medic's own client and the host. Anything
+ * else is unknown.
  */
 function isStoreAlive(picture: TikvPicture, { reach, witness }: Store, opinion: PdOpinion): Verdict {
   if (opinion.kind === 'unknown' || !witness.known) return 'unknown';
@@ -94,7 +95,7 @@ function storeTrouble(picture: TikvPicture, { name, reach, witness }: Store, opi
   return isOverdue(picture, opinion) ? `${name} has sent no heartbeat for ${silence}` : null;
 }
 
-/** More than one heartbeat is missing; half an interval is left to delays. */
+/** Checks whether a heartbeat has been missed, allowing half an interval for delays. */
 function isOverdue(picture: TikvPicture, { silentMs }: Extract<PdOpinion, { kind: 'listed' }>): boolean {
   return silentMs === null || silentMs > 1.5 * timesOf(picture).storeHeartbeatMs;
 }
@@ -117,7 +118,10 @@ function pdTrouble(member: PdMember): string | null {
   return quorum.known && quorum.value.healthy ? null : memberWords(member);
 }
 
-/** Why PD cannot know better: its leader is too new to know of pending peers, or nobody answers. */
+/**
+ * Returns the reason why PD's data is unreliable: its leader is too new to know about pending peers, or no member
+ * responds.
+ */
 const gapOf = (picture: TikvPicture): string | null => youthOfLeader(picture, timesOf(picture).regionHeartbeatMs);
 
 function oldestFact({ at, placement, vitals }: TikvPicture): Instant {

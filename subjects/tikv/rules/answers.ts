@@ -11,15 +11,15 @@ import { askStatusPort } from '../services.js';
 
 type TikvFacts = Facts<TikvPicture>;
 
-/** The host's word on the process of one node. */
+/** Returns one node's process status as reported by its host. */
 export const toldByHost = (facts: TikvFacts, node: Target): Told<ProcessStatus> =>
   toldStatus(facts, managerOf(facts.picture), processOf(facts.picture, node).status);
 
-/** What the one host of all nodes says of them when it is asked. */
+/** Returns the process statuses of all nodes, as reported by the single host that runs them. */
 export const toldByOneHost = (facts: TikvFacts, question: ShellCall): Told<ReadonlyMap<Target, ProcessStatus>> =>
   toldStatuses(facts, managerOf(facts.picture), question);
 
-/** The end of a node's log. */
+/** Returns the tail of a node's log. */
 export const logOf = (facts: TikvFacts, node: Target): Told<LogEnd> =>
   toldLog(facts, managerOf(facts.picture), processOf(facts.picture, node).log);
 

@@ -169,7 +169,7 @@ function heardSince({ facts, store, network }: Sight): boolean {
   return heartbeat !== null && first !== undefined && heartbeat > first;
 }
 
-/** Far more than a status port takes on a busy machine. */
+/** Far longer than a status port takes to respond, even on a busy machine. */
 const LATE_MS = 300;
 
 const isLate = (port: Reach): boolean => !doesAnswer(port) || (port.kind === 'answers' && port.ms >= LATE_MS);

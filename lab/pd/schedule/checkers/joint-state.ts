@@ -5,7 +5,7 @@ import { heir } from '../placement.js';
 import type { Round } from '../scheduler.js';
 import { isInJointState } from '../step.js';
 
-/** Ends a joint state that nobody is about to end (PD: `joint_state_checker.go`). */
+/** Exits a joint state that no operator is handling (PD: `joint_state_checker.go`). */
 export function checkJointState(round: Round, report: RegionReport): Draft | null {
   if (!isInJointState(report)) return null;
   const newLeader = heir(round, report, report.leader?.storeId ?? 0);

@@ -7,9 +7,11 @@ import { heir, leastLedHeir, storesOf, storeToAdd } from '../placement.js';
 import { isHealthy, type Round } from '../scheduler.js';
 
 /**
- * What a region lacks of the rule that every region has (PD: `rule_checker.go`), one thing at a time: a peer too many,
- * one too few, one on a store that is Down or leaves, one that should vote, one that could be further from the others.
- * Null if it lacks nothing, or if nothing can be done now.
+ * Checks a region against the default placement rule (PD: `rule_checker.go`), and returns one fix at a time. In order,
+ * it looks for an extra peer, a missing peer, a peer on a Down or Offline store, a learner that should be a voter, and
+ * a peer that could be better isolated.
+ *
+ * @returns `null` if the region satisfies the rule or nothing can be done now.
  */
 export function checkRule(round: Round, report: RegionReport): Draft | null {
   const fit = fitRegion(round.survey, report);
@@ -29,7 +31,7 @@ interface Case {
   readonly fit: Fit;
 }
 
-/** Only once the others are well: until then the peer that is too many may be needed. */
+/** Removes an extra peer, but only once the others are healthy. Until then, it may be needed. */
 function removeOrphan(round: Round, { report, fit }: Case): Draft | null {
   const [orphan] = fit.orphans;
   if (orphan === undefined || fit.kept.some((peer) => isAiling(report, peer))) return null;
@@ -37,7 +39,7 @@ function removeOrphan(round: Round, { report, fit }: Case): Draft | null {
   return removePeer({ ...wish, kinds: [] }, { from: orphan.storeId, newLeader: heir(round, report, orphan.storeId) });
 }
 
-/** A learner that an operator left behind is as good as a new one. */
+/** Replaces a down peer with a learner left by an earlier operator, instead of adding a new one. */
 function replaceByOrphan(round: Round, { report, fit }: Case): Draft | null {
   const learner = fit.orphans.find((peer) => peer.role === 'Learner' && !isAiling(report, peer));
   const down = downPeer(round, { report, fit });
@@ -63,7 +65,10 @@ function replaceDown(round: Round, { report, fit }: Case): Draft | null {
   return down === undefined ? null : replace(round, { report, peer: down, because: 'down' });
 }
 
-/** Both must say so: PD, because the store was silent for `max-store-down-time`, and the region's leader. */
+/**
+ * Finds a peer that is down according to both the region's leader and PD. PD requires the store to have sent no
+ * heartbeat for `max-store-down-time`.
+ */
 function downPeer({ survey }: Round, { report, fit }: Case): Peer | undefined {
   const isReported = ({ id }: Peer) => report.downPeers.some(({ peer }) => peer.id === id);
   return fit.kept.find((peer) => isReported(peer) && survey.store(peer.storeId)?.hearing === 'down');
@@ -79,7 +84,10 @@ function promoteLearner({ report, fit }: Case): Draft | null {
   return learner === undefined ? null : promotePeer(wishFor(report, 'fix-peer-role'), learner);
 }
 
-/** PD: `enable-location-replacement`. Not while a peer ails: one thing at a time. */
+/**
+ * Moves a peer to a better-isolated store (PD: `enable-location-replacement`). Does nothing while any peer is down or
+ * pending.
+ */
 function improvePlace(round: Round, { report, fit }: Case): Draft | null {
   const { survey } = round;
   const labels = locationLabels(survey);

@@ -4,16 +4,21 @@ import type { Draft } from '../operator.js';
 import { followerStores, idleRegions, isHealthy, type Round } from '../scheduler.js';
 import { leaderScore, type StoreSight } from '../survey.js';
 
-/** PD's name of it. */
+/** The scheduler's name in PD. */
 export const BALANCE_LEADER = 'balance-leader-scheduler';
-/** Leaders on either side that PD leaves alone (PD: `leaderTolerantSizeRatio`, unless `tolerant-size-ratio` is set). */
+/**
+ * Leader count imbalance that PD tolerates on each side (PD: `leaderTolerantSizeRatio`), unless `tolerant-size-ratio`
+ * is set.
+ */
 const TOLERANCE = 5;
 
 /**
- * Moves leaders from stores with many to stores with few, `batch` at most at a time (PD: `balance_leader.go`). Two
- * stores that differ by up to twice the tolerance are level. What runs already counts on the giving side as gone and on
- * the taking side as there. The counts themselves are those of the round before: PD counts a store's leaders behind the
- * heartbeats, which is why it moves a few more than it should (28, 0, 0 ends as 12, 8, 8).
+ * Moves up to `batch` leaders from stores with many to stores with few (PD: `balance_leader.go`). Two stores are
+ * balanced if they differ by at most twice the tolerance. Transfers in progress count as complete on both the source
+ * and the target.
+ *
+ * Leader counts come from the previous round, because PD's counts lag behind heartbeats. As a result it moves slightly
+ * too many leaders (28, 0, 0 ends as 12, 8, 8).
  */
 export function balanceLeaders(round: Round, { batch }: { readonly batch: number }): Draft[] {
   const drafts: Draft[] = [];
@@ -28,7 +33,7 @@ export function balanceLeaders(round: Round, { batch }: { readonly batch: number
   return drafts;
 }
 
-/** The first transfer out of the fullest stores, else the first one into the emptiest. */
+/** Finds the next transfer, trying the sources with the most leaders and the targets with the fewest first. */
 function nextTransfer(round: Round): Draft | null {
   const { survey } = round;
   const byScore = (a: StoreSight, b: StoreSight) => scoreOf(round, a) - scoreOf(round, b);
@@ -55,7 +60,7 @@ function scoreOf({ influences, leadersBefore }: Round, store: StoreSight): numbe
   return leaderScore(store, leadersBefore(store.id) + influences.of(store.id).leaders);
 }
 
-/** PD: `solver.shouldBalance`. */
+/** Checks whether moving a leader would improve the balance (PD: `solver.shouldBalance`). */
 function shouldMove({ survey, influences, leadersBefore }: Round, source: StoreSight, target: StoreSight): boolean {
   const tolerance = Math.trunc(survey.number('tolerant-size-ratio') || TOLERANCE);
   const giving = -Math.abs(influences.of(source.id).leaders) - tolerance;

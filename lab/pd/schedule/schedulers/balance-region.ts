@@ -8,16 +8,18 @@ import { idleRegions, type Round } from '../scheduler.js';
 import { isInJointState } from '../step.js';
 import { fullness, type StoreSight } from '../survey.js';
 
-/** PD's name of it. */
+/** The scheduler's name in PD. */
 export const BALANCE_REGION = 'balance-region-scheduler';
-/** What runs already weighs so much more than what is there (PD: `influenceAmp`). */
+/** Factor by which the influence of running operators is amplified (PD: `influenceAmp`). */
 const AMPLIFIED = 100;
-/** The tolerance is this share of the most regions on a store, but at least one region (PD: `adjustRatio`). */
+/**
+ * Tolerance as a fraction of the highest region count on any store, with a minimum of one region (PD: `adjustRatio`).
+ */
 const SHARE = 0.005;
 
 /**
- * Moves one peer from the fullest store to the emptiest one where that keeps the places of its region as far apart as
- * they are (PD: `balance_region.go`). Followers go before leaders.
+ * Moves one peer from the fullest store to the emptiest store that does not reduce the region's isolation (PD:
+ * `balance_region.go`). Followers are moved before leaders.
  */
 export function balanceRegions(round: Round): Draft[] {
   const { survey, limits } = round;
@@ -35,7 +37,10 @@ export function balanceRegions(round: Round): Draft[] {
   return [];
 }
 
-/** Regions with all their replicas, in PD's order: those that lack data here first, those that are led here last. */
+/**
+ * Returns the fully replicated regions on a store, in PD's order. Regions with a pending peer on the store come first,
+ * and those led by the store come last.
+ */
 function regionsOn(round: Round, { id }: StoreSight): RegionReport[] {
   const copies = Number(round.survey.replication['max-replicas']);
   const here = idleRegions(round).filter(
@@ -56,7 +61,7 @@ function regionsOn(round: Round, { id }: StoreSight): RegionReport[] {
 interface Choice {
   readonly report: RegionReport;
   readonly source: StoreSight;
-  /** The emptiest first. */
+  /** Candidate stores, emptiest first. */
   readonly targets: readonly StoreSight[];
 }
 
@@ -95,7 +100,7 @@ function scoreOf({ influences }: Round, store: StoreSight): number {
   return fullness(store, influences.of(store.id).sizeMib);
 }
 
-/** PD: `solver.shouldBalance` by size. */
+/** Checks whether moving a peer would improve the balance by size (PD: `solver.shouldBalance`). */
 function shouldMove({ survey, influences }: Round, source: StoreSight, target: StoreSight): boolean {
   const most = Math.max(...survey.stores.map(({ totals }) => totals.regionCount));
   const ratio = survey.number('tolerant-size-ratio') || Math.max(1, most * SHARE);

@@ -5,16 +5,16 @@ import type { Draft } from '../operator.js';
 import { followerStores, idleRegions, isHealthy, type Round } from '../scheduler.js';
 
 export interface Eviction {
-  /** The scheduler in whose name it happens. */
+  /** Name of the scheduler that requests the eviction. */
   readonly desc: string;
   readonly storeIds: readonly number[];
-  /** Leaders at a time. */
+  /** Batch size, in leaders. */
   readonly batch: number;
 }
 
 /**
- * Moves leaders away from stores, whatever balance says (PD: `evict_leader.go`). Any voter on a store that takes leaders
- * will do. Regions that lack a peer come last, and not to that peer.
+ * Moves leaders off the given stores, regardless of balance (PD: `evict_leader.go`). The target can be any voter on a
+ * store that accepts leaders. Regions with a down or pending peer come last, and that peer is never the target.
  */
 export function evictLeaders(round: Round, { desc, storeIds, batch }: Eviction): Draft[] {
   if (storeIds.length === 0) return [];
@@ -32,7 +32,7 @@ export function evictLeaders(round: Round, { desc, storeIds, batch }: Eviction):
   return drafts;
 }
 
-/** Stores that could lead the region instead. */
+/** Returns the stores that could take over leadership of the region. */
 function candidatesOf({ survey }: Round, report: RegionReport): number[] {
   const lacking = [...report.pendingPeers, ...report.downPeers.map(({ peer }) => peer)].map(({ storeId }) => storeId);
   return followerStores(report).filter((storeId) => {

@@ -2,12 +2,12 @@ import { transferLeader } from '../build.js';
 import type { Draft } from '../operator.js';
 import { followerStores, idleRegions, isHealthy, type Round } from '../scheduler.js';
 
-/** PD's name of it. */
+/** The scheduler's name in PD. */
 export const GRANT_LEADER = 'grant-leader-scheduler';
 
 /**
- * Moves leaders to the named stores, one for each at a time and whatever balance says (PD: `grant_leader.go`). Balance
- * takes them back if nobody pauses it: so it is with PD.
+ * Moves one leader per round to each of the given stores, regardless of balance (PD: `grant_leader.go`). As in PD,
+ * balance-leader moves them back unless it is paused.
  */
 export function grantLeaders(round: Round, storeIds: readonly number[]): Draft[] {
   const taken = new Set<number>();

@@ -1,21 +1,22 @@
 import { runningEntry } from '../../scheduler-entries.js';
 import { isStaying, type StoreSight, type Survey } from '../survey.js';
 
-/** PD's name of it. */
+/** The scheduler's name in PD. */
 export const EVICT_SLOW_STORE = 'evict-slow-store-scheduler';
-/** From the first score on a store is slow, at the second one it loses its leaders, at the last one it is well. */
+/** Slow score thresholds at which a store counts as slow, has its leaders evicted, and counts as recovered. */
 const SLOW = 80;
 const EVICTED = 100;
 const WELL = 1;
 
-/** The store whose leaders are kept away because it is slow, as the configuration has it; null for none. */
+/** Returns the slow store that the configuration records as evicted, or `null` if there is none. */
 export function heldStore({ scene }: Survey): number | null {
   return runningEntry(scene.state.schedulers, EVICT_SLOW_STORE)?.storeIds?.[0] ?? null;
 }
 
 /**
- * Who should be held (PD: `evict_slow_store.go`): one store at a time, and only if no other is slow, which would point at
- * something that they share. It is let go when it is well and has been held for long enough.
+ * Decides which slow store should have its leaders evicted (PD: `evict_slow_store.go`). Only one store is evicted at a
+ * time, and only if no other store is slow, since that would suggest a shared cause. The eviction ends once the store
+ * has recovered and the recovery duration has passed.
  */
 export function storeToHold(survey: Survey, { hasRested }: { readonly hasRested: boolean }): number | null {
   const held = heldStore(survey);

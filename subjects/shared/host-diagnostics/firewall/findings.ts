@@ -57,7 +57,10 @@ function judgeTrial(trial: Trial, { growth }: FindingsInput): readonly Judged[] 
   return isConfirmed ? mark(blockers, 'blocks') : mark(hits, 'suspected');
 }
 
-/** After a handshake that succeeded, a rule is cleared by a counter that stayed still, or by applying to the handshake only. */
+/**
+ * Checks whether a rule may still affect a connection whose handshake succeeded. A rule is ruled out if its counter did
+ * not grow or if it applies only to the handshake.
+ */
 function mayOutlastHandshake({ rule, packet, isCertain }: ConnectionHit, growth: number | null): boolean {
   if (rule.verdict.kind === 'queue') return false;
   return isCertain || (growth === null ? packet.stage === 'data' || rule.isRandom : growth > 0);

@@ -84,7 +84,7 @@ function matchAddressType(type: string, localWhen: 'in' | 'out'): Match {
   return ({ direction, device }) => direction === localWhen || (device === null ? null : device === 'lo');
 }
 
-/** Data packets always carry ACK, and only some carry PSH. */
+/** Matches TCP flags. Data packets always carry ACK, and only some carry PSH. */
 function matchFlags(maskList: string, setList: string): Match {
   const expand = (list: string) => (list === 'ALL' ? ['FIN', 'SYN', 'RST', 'PSH', 'ACK', 'URG'] : list.split(','));
   const wanted = expand(setList);

@@ -85,7 +85,7 @@ const KEYS: Readonly<Record<string, (value: string) => Match>> = {
 };
 
 const VERDICT = /(?:^| )(?:(accept|drop|return|continue)|(reject)(?: with [\w -]+)?|(jump|goto) ([^\s{}]+))$/;
-/** Statements that rewrite a packet or decide its fate in a way that Medic does not follow. */
+/** Statements that rewrite or handle a packet in a way that Medic does not model. */
 const OPAQUE =
   /(?:^| )(?:[sd]nat (?:ip6? )?to|masquerade|redirect|tproxy|notrack|synproxy|fwd|vmap|jump \{|goto \{|xt target|(?:addr|port) set)(?: |$)/;
 

@@ -19,7 +19,8 @@ const COUNTER = /counter packets (\d+) bytes \d+/;
 /**
  * Parses the output of `nft -a list ruleset`.
  *
- * @param saved - The output of `iptables-save`. With the nf_tables backend it lists some of the same chains, which are skipped here.
+ * @param saved - The output of `iptables-save`. With the nf_tables backend it lists some of the same chains, which are
+ *   skipped here.
  */
 export function parseNftables(output: string, saved = ''): Ruleset {
   const isSaved = (family: string, name: string, chain: string) =>
@@ -43,7 +44,7 @@ export function parseNftables(output: string, saved = ''): Ruleset {
 
 interface Location {
   readonly family: string;
-  /** With its family: `inet filter`. */
+  /** The table name with its family, such as `inet filter`. */
   readonly table: string;
   readonly chain: string;
 }

@@ -12,7 +12,7 @@ export interface Packet {
   readonly destination: Range;
   readonly sourcePort: Range;
   readonly destinationPort: Range;
-  /** The interface on which it enters or leaves; `null` if that is not known. */
+  /** The interface on which the packet enters or leaves, or `null` if it is unknown. */
   readonly device: string | null;
   /** True once a rule may have set a packet mark. Until then the mark is 0. */
   readonly mayBeMarked: boolean;
@@ -67,7 +67,7 @@ function matchRange(field: 'source' | 'destination' | 'sourcePort' | 'destinatio
   };
 }
 
-/** Matches an interface name. `wildcard` at its end stands for any suffix. */
+/** Matches an interface name. A trailing `wildcard` matches any suffix. */
 export const matchDevice =
   (direction: Packet['direction'], name: string, wildcard: '+' | '*'): Match =>
   (packet) => {
@@ -75,7 +75,10 @@ export const matchDevice =
     return name.endsWith(wildcard) ? packet.device.startsWith(name.slice(0, -1)) : packet.device === name;
   };
 
-/** Matches one connection tracking state. Packets that a rule may have translated or untracked never get here as certain. */
+/**
+ * Matches one connection tracking state. A packet that an earlier rule may have translated or untracked is never
+ * treated as a certain match.
+ */
 export function matchState(state: string): Match {
   const name = state.toLowerCase();
   if (name === 'new') return ({ stage }) => stage === 'syn';

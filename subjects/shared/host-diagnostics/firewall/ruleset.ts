@@ -1,6 +1,6 @@
 import type { Match } from './packet.js';
 
-/** What a rule does with a packet that it matches. */
+/** The action that a rule takes on a matching packet. */
 export type Verdict =
   | { readonly kind: 'continue' | 'accept' | 'return' | 'mark' | 'drop' | 'reject' }
   /** Hands the packet to a program (`NFQUEUE`), which may delay or drop it. */

@@ -3,8 +3,8 @@ import type { ConnectionHit } from './connection.js';
 import { ANY_ADDRESS, ANY_PORT, parseAddressRange, type Range } from './packet.js';
 
 /**
- * Works out what deleting a rule would let in, by testing the rule against the same packet with every address, or every port, that
- * is not the cluster's. A rule that drops at random controls nobody's access.
+ * Determines which traffic deleting a rule would allow. Tests the rule against the same packet with every address, or
+ * every port, outside the cluster. A rule that drops packets at random is not access control.
  */
 export function getScope(
   { rule, packet }: ConnectionHit,
@@ -26,7 +26,7 @@ export function getScope(
   return otherPorts.every((range) => rule.matches({ ...packet, [service]: range }) === false) ? 'ports' : 'other';
 }
 
-/** Returns the parts of a range that are left when the values are taken out. */
+/** Returns the parts of a range that remain after the values are removed. */
 function listGaps([first, last]: Range, values: readonly number[]): readonly Range[] {
   const bounds = [first - 1, ...[...values].sort((a, b) => a - b), last + 1];
   return bounds.slice(1).flatMap((end, at) => {

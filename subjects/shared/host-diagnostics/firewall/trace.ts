@@ -46,8 +46,10 @@ const MAX_STEPS = 100_000;
 const and = (a: Truth, b: Truth): Truth => (a === false || b === false ? false : a && b);
 
 /**
+ * Follows a packet through one chain.
+ *
  * @param entered - Whether the packet enters this chain.
- * @returns Whether the packet comes back to the caller, given that it entered.
+ * @returns Whether the packet returns to the calling chain, given that it entered.
  */
 function walkChain(trace: Trace, { rules }: Pick<Chain, 'rules'>, entered: Truth): { readonly returns: Truth } {
   if (entered === false) return { returns: false };
@@ -69,7 +71,7 @@ function walkChain(trace: Trace, { rules }: Pick<Chain, 'rules'>, entered: Truth
   return { returns: mayReturn || reaches !== false ? null : false };
 }
 
-/** What may happen to a packet that matches a rule, and whether it then leaves the rule's chain. */
+/** The possible outcomes for a packet that matches a rule, including whether it leaves the rule's chain. */
 interface Effect {
   readonly accepts: boolean;
   readonly returns: boolean;

@@ -3,8 +3,8 @@ import { bringsBack, stops } from '../effects.js';
 import type { Service } from '../manager.js';
 
 /**
- * What `docker` and `podman` do to a node whose container they name, on its host, with or without `sudo -n`. Looks and anything else
- * are left to the rows behind.
+ * Classifies `docker` and `podman` commands that change a node's container on its host, with or without `sudo -n`.
+ * Read-only and other commands fall through to later classifiers.
  */
 export const containerRows = (services: () => readonly Service[]): readonly CommandRow[] => {
   const on = (host: string | null) => services().filter((service) => host === null || service.host === host);

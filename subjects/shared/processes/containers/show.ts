@@ -2,7 +2,7 @@ import { type Instant, instant } from '../../../../src/domain/ids.js';
 import { lettersIn, signalNumbered } from '../kernel.js';
 import type { ProcessStatus } from '../status.js';
 
-/** What the question asks for, by the names of Docker, which are those of Podman. */
+/** The container fields that the status query requests. Docker and Podman use the same names. */
 interface Container {
   readonly name: string;
   readonly state: {
@@ -12,14 +12,14 @@ interface Container {
     readonly OOMKilled?: boolean;
     readonly StartedAt: string;
     readonly FinishedAt: string;
-    /** Of newer versions of Podman; absent where it is not so, too. */
+    /** Reported only by newer Podman versions, and omitted when false. */
     readonly StoppedByUser?: boolean;
   };
   readonly restarts: number;
   readonly policy: { readonly Name: string; readonly MaximumRetryCount?: number };
 }
 
-/** What an engine told of containers, after a line of `ps` for each process. */
+/** Parsed status output, which has a `ps` line for each process followed by the engine's container data. */
 export interface Told {
   readonly containers: readonly Container[];
   readonly letters: ReadonlyMap<number, string>;
@@ -41,13 +41,13 @@ function containerIn(line: string): Container | null {
   }
 }
 
-/** An engine writes the year 1 for what never was. */
+/** Parses an engine timestamp. Engines report the year 1 for an event that never happened. */
 function timeIn(text: string): Instant | null {
   const at = Date.parse(text);
   return at > 0 ? instant(at) : null;
 }
 
-/** A text says why nothing is known of it. */
+/** Returns a container's process status, or a string that explains why it is unknown. */
 export function statusOfContainer({ containers, letters }: Told, name: string): ProcessStatus | string {
   const container = containers.find((one) => one.name === name);
   if (!container) return `there is no container ${name}`;
@@ -68,12 +68,15 @@ export function statusOfContainer({ containers, letters }: Told, name: string): 
   };
 }
 
-/** `stopped`: of Podman, before it has cleaned up. */
+/** States of a container that has exited. Podman reports `stopped` until it has cleaned up. */
 const ENDED: readonly string[] = ['exited', 'stopped', 'restarting'];
 
 const TERMINATED = 128 + 15;
 
-/** What an engine would start again and does not was stopped by somebody; without that only the exit code tells. */
+/**
+ * Checks whether a container was stopped deliberately. That is the case if its restart policy should have restarted it
+ * and did not. Without a restart policy, only the exit code shows it.
+ */
 function wasStopped({ state, restarts, policy }: Container): boolean {
   if (state.StoppedByUser) return true;
   if (state.OOMKilled) return false;

@@ -4,7 +4,7 @@ import { managerOf } from '../systemd.js';
 export function askSystemd(host: Services): string {
   const { services, sudo } = host;
   const manager = managerOf(host);
-  // Versions of systemd before 230 do not know `--value`.
+  // systemd versions before 230 do not support `--value`.
   const states = services.map(
     (unit) => `echo "unit ${unit} $(systemctl${manager} show -p ActiveState -- ${unit} 2>/dev/null)"`,
   );

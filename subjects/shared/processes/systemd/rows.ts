@@ -4,8 +4,8 @@ import { bringsBack, stops } from '../effects.js';
 import type { Service } from '../manager.js';
 
 /**
- * What `systemctl` does to a node whose unit it names, on the host of that unit, with or without `sudo -n`. Anything else
- * of it is left to the rows behind.
+ * Classifies `systemctl` commands that change a node's unit on its host, with or without `sudo -n`. Other `systemctl`
+ * commands fall through to later classifiers.
  */
 export const systemctlRows = (units: () => readonly Service[]): readonly CommandRow[] => {
   const classify = (words: readonly Word[], host: string | null) => classifySystemctl(words, unitsOn(units(), host));
@@ -21,7 +21,7 @@ export const systemctlRows = (units: () => readonly Service[]): readonly Command
   ];
 };
 
-/** A carrier (`ssh`) may lead to any host. */
+/** Returns the units on a host, or all units if the host is unknown. A wrapper such as `ssh` may lead to any host. */
 const unitsOn = (units: readonly Service[], host: string | null): readonly Service[] =>
   host === null ? units : units.filter((unit) => unit.host === host);
 
@@ -45,11 +45,14 @@ function classifySystemctl(words: readonly Word[], units: readonly Service[]): C
 
 const READS = /^(status|show|cat|is-[a-z]+|list-[a-z-]+)$/;
 
-/** As systemctl takes it: patterns match, and a slice or a target may hold any unit. */
+/**
+ * Checks whether a `systemctl` argument may refer to a unit. A pattern may match any unit, and a slice or target may
+ * contain any unit.
+ */
 const names = (text: string, unit: string): boolean =>
   text.replace(/\.service$/, '') === unit || /[*?[]|\.(slice|target)$/.test(text);
 
-/** Several units, or a verb that is not known here: these nodes at least. */
+/** Classifies a command with several units or an unknown subcommand as affecting at least these nodes. */
 function alsoActsOn(nodes: readonly Target[], verb: string): CommandClass {
   const influence = { touches: nodes, takesAway: verb === 'start' ? [] : nodes, unknown: true } as const;
   return { ...UNKNOWN_MUTATION, influence };

@@ -2,12 +2,15 @@ import { type Instant, instant } from '../../../../src/domain/ids.js';
 import { lettersIn, signalNumbered } from '../kernel.js';
 import type { ProcessStatus } from '../status.js';
 
-/** Where a process writes its log itself, by the command line of its unit; `null`: that does not tell. */
+/**
+ * Derives the path of a process's own log file from its unit's command line. Returns `null` if the command line does
+ * not reveal it.
+ */
 export type LogFileOf = (started: { readonly command: string; readonly folder: string }) => string | null;
 
 /**
- * One unit in what `systemctl show` printed, after a line of `ps` for each process: the properties of each unit, with empty
- * lines between. A text says why nothing is known of it.
+ * Parses one unit's status. The output has a `ps` line for each process, followed by the `systemctl show` properties of
+ * each unit, separated by blank lines. Returns a string with the reason if the status is unknown.
  */
 export function statusOfUnit(output: string, name: string, logFileOf: LogFileOf): ProcessStatus | string {
   const blocks = output.split(/\n\n+/).map((block) => new Map([...block.matchAll(/^(\w+)=(.*)$/gm)].map(pairOf)));
@@ -22,7 +25,10 @@ const pairOf = ([, name = '', value = '']: RegExpExecArray): [string, string] =>
 
 type Properties = ReadonlyMap<string, string>;
 
-/** systemd forgets how a unit ended that was stopped and is not enabled: it then looks as if it had never run. */
+/**
+ * Builds a status from unit properties. systemd forgets how a stopped unit exited if it is not enabled, so such a unit
+ * looks as if it had never run.
+ */
 function statusIn(properties: Properties, letters: ReadonlyMap<number, string>): ProcessStatus | string {
   const load = properties.get('LoadState');
   if (load !== 'loaded') return `its unit is ${load ?? 'unknown'}`;
@@ -51,29 +57,36 @@ function startsIn(properties: Properties): number | null {
 }
 
 /**
- * systemd calls a unit `inactive` when it was stopped, or ended with 0 by itself, and `failed` after any other end; also when
- * it was stopped and took longer than its time for that (`timeout`: a unit of TiUP has no other one).
+ * Checks whether a unit was stopped deliberately. systemd reports `inactive` after a stop or an exit with code 0, and
+ * `failed` after any other exit. A stop that takes too long also fails, with the result `timeout`. That is the only
+ * timeout that a TiUP unit has.
  */
 const wasStopped = (properties: Properties): boolean =>
   properties.get('ActiveState') === 'inactive' || properties.get('Result') === 'timeout';
 
-/** `CLD_EXITED` of wait(2); the others are a signal. */
+/** `CLD_EXITED` from wait(2). Other codes mean that a signal ended the process. */
 const EXITED = '1';
 
-/** As a shell tells it: 128 and the number of the signal. */
+/** Returns the exit code and signal. As in a shell, the code for a signal is 128 plus its number. */
 function endIn(properties: Properties): Pick<ProcessStatus, 'exitCode' | 'signal'> {
   const status = Number(properties.get('ExecMainStatus'));
   if (properties.get('ExecMainCode') === EXITED) return { exitCode: status, signal: null };
   return { exitCode: 128 + status, signal: signalNumbered(status) };
 }
 
-/** `Thu 2026-12-17 13:00:00 UTC`; empty or absent when it never was. */
+/**
+ * Parses a timestamp such as `Thu 2026-12-17 13:00:00 UTC`. The property is empty or missing if the event never
+ * happened.
+ */
 function timeIn(properties: Properties, name: string): Instant | null {
   const [, day, time] = /(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d) UTC$/.exec(properties.get(name) ?? '') ?? [];
   return day && time ? instant(Date.parse(`${day}T${time}Z`)) : null;
 }
 
-/** `{ path=/bin/bash ; argv[]=/bin/bash -c /tidb-deploy/tikv-20160/scripts/run_tikv.sh ; ignore_errors=no ; ... }` */
+/**
+ * Finds the log file from `ExecStart`, which looks like `{ path=/bin/bash ; argv[]=/bin/bash -c
+ * /tidb-deploy/tikv-20160/scripts/run_tikv.sh ; ignore_errors=no ; ... }`.
+ */
 function logFileIn(properties: Properties, logFileOf: LogFileOf): string | null {
   const [, command] = /argv\[\]=(.*?) ; ignore_errors=/.exec(properties.get('ExecStart') ?? '') ?? [];
   if (command === undefined) return null;
@@ -81,5 +94,5 @@ function logFileIn(properties: Properties, logFileOf: LogFileOf): string | null 
   return file !== null && PLAIN_PATH.test(file) ? file : null;
 }
 
-/** It becomes a word of a command line, as it is. */
+/** Matches paths that are safe to put into a command unquoted. */
 const PLAIN_PATH = /^(\/[A-Za-z0-9_@+][A-Za-z0-9_@+.-]*)+$/;
