@@ -1,4 +1,4 @@
-import { proxySinks, setCurrentDetails, upsertSearchAttributes } from '@temporalio/workflow';
+import { patched, proxySinks, setCurrentDetails, upsertSearchAttributes } from '@temporalio/workflow';
 import { leading } from '../../src/domain/diagnosis/board.js';
 import { causeName } from '../../src/domain/diagnosis/cause.js';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
@@ -111,7 +111,10 @@ export class TicketRun {
       ...(target ? [{ key: ATTRIBUTES.target, value: keyword(target) }] : []),
     ]);
     setCurrentDetails(currentDetails(this.state, awaiting));
-    this.list(ticketRow(this.state));
+    const row = ticketRow(this.state);
+    // Each change of `current` writes the memo again, which histories recorded without that field do not expect.
+    const isCurrentListed = row.current !== undefined && patched('current-symptom-in-memo');
+    this.list(isCurrentListed ? row : { ...row, current: undefined });
   }
 
   /** Updates the Temporal UI and ticket lists after the symptoms changed. */
