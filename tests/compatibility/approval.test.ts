@@ -1,0 +1,38 @@
+import { describe, expect, it } from '@jest/globals';
+import { MockActivityEnvironment } from '@temporalio/testing';
+import { DefaultLogger } from '@temporalio/worker';
+import { createAuthorise } from '../../activities/authorise.js';
+import { basisHashOf } from '../../activities/basis-hash.js';
+import { parseMedic } from '../../app/config/medic.js';
+import type { AuthoriseInput } from '../../workflows/activity-contract.js';
+import { readJsonFixture } from './fixtures.js';
+
+/** The input of the `authorise` activity as the released build recorded it, and the configuration at that time. */
+const { input, config } = readJsonFixture<{ input: Required<AuthoriseInput>; config: object }>('approval.json');
+
+/** Runs today's `authorise` activity one minute before the approval expires. */
+function verifyApproval(decision: AuthoriseInput['decision']): Promise<unknown> {
+  const activities = createAuthorise({
+    authority: async () => parseMedic({ path: 'medic.yaml', text: JSON.stringify(config) }).authority,
+    policy: async () => ({ version: 1, environment: 'production', autonomy: 'ask', preApproved: [] }),
+    now: () => Date.parse(input.decision.expiresAt!) - 60_000,
+  });
+  const workflowExecution = { workflowId: `ticket/${input.ticket}`, runId: input.run };
+  const environment = new MockActivityEnvironment({ workflowExecution }, { logger: new DefaultLogger('ERROR') });
+  return environment.run(activities.authorise, { ...input, decision });
+}
+
+describe('an approval that was signed with the released build', () => {
+  it('is still accepted', async () => {
+    expect(await verifyApproval(input.decision)).toEqual({ kind: 'counts', approvals: [input.decision] });
+  });
+
+  it('is refused if it was changed after signing', async () => {
+    const changed = { ...input.decision, note: 'changed' };
+    expect(await verifyApproval(changed)).toMatchObject({ kind: 'refused', code: 'MEDIC_DECIDE_FORGED' });
+  });
+
+  it('names the hash that the current build computes from the same facts', () => {
+    expect(basisHashOf(input.basis)).toBe(input.decision.basisHash);
+  });
+});
