@@ -1,11 +1,9 @@
-/**
- * Tests run as ESM in Jest's VM modules. Start them through scripts/test.mjs, which sets
- * NODE_OPTIONS=--experimental-vm-modules.
- */
-export default {
+/** One Jest project per test lane. Run Jest through the `test` scripts in package.json, which enable ES modules. */
+import { LANES } from './scripts/test/lanes.mjs';
+
+const COMMON = {
   testEnvironment: 'node',
   roots: ['<rootDir>/tests', '<rootDir>/lab/tests'],
-  testMatch: ['**/*.test.ts'],
   extensionsToTreatAsEsm: ['.ts'],
   moduleNameMapper: { '^(\\.{1,2}/.*)\\.js$': '$1' },
   transform: {
@@ -14,6 +12,30 @@ export default {
       { jsc: { target: 'es2022', parser: { syntax: 'typescript' } }, module: { type: 'es6' }, sourceMaps: 'inline' },
     ],
   },
-  testTimeout: 30_000,
-  maxWorkers: 2,
+};
+
+const SOURCE_FOLDERS = ['src', 'workflows', 'activities', 'subjects', 'app'];
+const suffixed = Object.keys(LANES).filter((name) => name !== 'unit');
+
+const OVERRIDES = {
+  unit: {
+    // Watch mode only sees changes under the roots.
+    roots: [...COMMON.roots, ...[...SOURCE_FOLDERS, 'chaos', 'bench', 'lab'].map((name) => `<rootDir>/${name}`)],
+    testMatch: ['**/*.test.ts', ...suffixed.map((name) => `!**/*.${name}.test.ts`)],
+    setupFilesAfterEnv: ['<rootDir>/tests/support/unit-guard.ts'],
+  },
+};
+
+export default {
+  projects: Object.keys(LANES).map((name) => ({
+    ...COMMON,
+    displayName: name,
+    testMatch: [`**/*.${name}.test.ts`],
+    ...OVERRIDES[name],
+  })),
+  // This only stops a test that hangs. It is long so that a busy machine does not fail a correct test.
+  testTimeout: 120_000,
+  collectCoverageFrom: SOURCE_FOLDERS.map((name) => `${name}/**/*.ts`),
+  coverageProvider: 'v8',
+  coverageReporters: ['text-summary', 'lcov'],
 };

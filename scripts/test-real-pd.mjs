@@ -16,7 +16,7 @@ if (program === '') {
   process.exitCode = 2;
 } else {
   console.log(`PD under test: ${program}`);
-  process.argv.splice(2, 0, '--runInBand', '--testPathPatterns', 'lab/tests/real-pd/');
+  process.argv.splice(2, 0, '--lane=lab', '--runInBand', 'lab/tests/real-pd/');
   await import('./test.mjs');
 }
 

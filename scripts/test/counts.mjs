@@ -20,9 +20,3 @@ export function countsLine({ passed, failed, skipped }) {
 export function isGreen({ passed, failed }) {
   return passed > 0 && failed === 0;
 }
-
-/** Adds up the counts of several runs. */
-export function sumOf(all) {
-  const add = (name) => all.reduce((sum, counts) => sum + counts[name], 0);
-  return { passed: add('passed'), failed: add('failed'), skipped: add('skipped') };
-}

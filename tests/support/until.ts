@@ -4,9 +4,6 @@ export interface UntilOptions {
   readonly everyMs?: number;
 }
 
-/** Above 1 for tests that run on what others leave of the processor: see scripts/test/run.mjs. */
-const PATIENCE = Number(process.env.MEDIC_TEST_PATIENCE ?? 1);
-
 /**
  * Waits until `look` gives something other than undefined, and returns it. At the deadline it throws, with `what` and
  * the result of `seen`.
@@ -18,14 +15,13 @@ export async function until<T>(
   look: () => T | undefined | Promise<T | undefined>,
   options: UntilOptions & { seen?: () => unknown } = {},
 ): Promise<T> {
-  const { deadlineMs = 5_000, everyMs = 50, seen } = options;
-  const waitMs = deadlineMs * PATIENCE;
-  const end = performance.now() + waitMs;
+  const { deadlineMs = 30_000, everyMs = 50, seen } = options;
+  const end = performance.now() + deadlineMs;
   for (;;) {
     const found = await look();
     if (found !== undefined) return found;
     if (performance.now() >= end)
-      throw new Error(`not within ${waitMs} ms: ${what}${seen ? `; seen: ${JSON.stringify(seen())}` : ''}`);
+      throw new Error(`not within ${deadlineMs} ms: ${what}${seen ? `; seen: ${JSON.stringify(seen())}` : ''}`);
     await new Promise((later) => setTimeout(later, everyMs));
   }
 }

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { classify } from '../../../src/policy/classify.js';
 import { type Case, casesOf, PROD } from './cases.js';
 
-/** None of these commands is run here; those that can be are in reads-run.test.ts. */
+/** None of these commands is run here; those that can be are in reads-run.integration.test.ts. */
 const misjudged = (cases: readonly Case[]): readonly string[] =>
   cases.flatMap(({ command, expect: expected }) => {
     const { kind } = classify({ kind: 'shell', host: 'kv-1', command }, PROD).worst;

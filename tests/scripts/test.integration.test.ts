@@ -1,12 +1,8 @@
 import { readFileSync } from 'node:fs';
-import { constants } from 'node:os';
-import { describe, expect, it, jest } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { execa } from 'execa';
 import { countsLine, countTests, isGreen } from '../../scripts/test/counts.mjs';
 import { fixtureRoot, linkPackages, node } from './fixture-root.js';
-
-// A tool runs for real in every case, and the machine may be busy.
-jest.setTimeout(120_000);
 
 const REPORT = {
   numPassedTests: 7,
@@ -65,34 +61,37 @@ describe('the last line when no test could be run', () => {
   });
 });
 
-/** Fails unless it and its session, where Linux weighs sessions, run at this priority. */
-const modest = (nice: number) => `import { existsSync, readFileSync } from 'node:fs';
-import { getPriority } from 'node:os';
-const session = '/proc/self/autogroup';
-const words = existsSync(session) ? readFileSync(session, 'utf8').trim() : 'nice ${nice}';
-test('modest', () => { expect([getPriority(), words]).toEqual([${nice}, expect.stringMatching(/nice ${nice}$/)]); });
-`;
-
-describe('a run of the tests', () => {
+describe('a test run', () => {
+  const PASSING = 'test("passes", () => {});\n';
   const TESTS = {
-    'jest.config.mjs': 'export default { testMatch: ["**/*.test.mjs"], testEnvironment: "node" };\n',
-    'tests/src/host/good.test.mjs': 'test("good", () => {});\ntest.skip("later", () => {});\n',
-    'tests/src/host/bad.test.mjs': 'test("bad", () => { throw new Error("bad"); });\n',
-    'tests/src/host/broken.test.mjs': 'import "./nowhere.mjs";\n',
-    'tests/e2e/live.test.mjs': 'test("live", () => {});\n',
-    'tests/app/cli/waiting.test.mjs': modest(constants.priority.PRIORITY_BELOW_NORMAL),
-    'tests/src/domain/computing.test.mjs': modest(constants.priority.PRIORITY_LOW),
+    'jest.config.mjs': `import { LANES } from './scripts/test/lanes.mjs';
+export default {
+  projects: Object.keys(LANES).map((name) => ({ displayName: name, testMatch: ['**/*.' + name + '.test.mjs'] })),
+};`,
+    'tests/good.unit.test.mjs': `${PASSING}test.skip("later", () => {});\n`,
+    'tests/bad.workflow.test.mjs': 'test("bad", () => { throw new Error("bad"); });\n',
+    'tests/broken.integration.test.mjs': 'import "./nowhere.mjs";\n',
+    'tests/slow.e2e.test.mjs': PASSING,
+    'tests/deep.lab.test.mjs': PASSING.repeat(2),
   };
 
-  it('runs the live tests by themselves, beside them others at lower priorities, then all the rest, ends with the counts of all alone on the last line, and fails if a test or a file did', async () => {
+  it('runs the default lanes, names the others, and fails if a test or a file failed', async () => {
     const { code, stdout, stderr } = await run();
-    expect(stdout).toBe('4 passed, 2 failed, 1 skipped\n');
+    expect(stdout).toBe(
+      'Lanes not run: e2e (npm run test:e2e), lab (npm run test:lab).\n1 passed, 2 failed, 1 skipped\n',
+    );
     expect(stderr).toContain('● bad');
     expect(code).toBe(1);
   });
 
-  it('hands its arguments to jest, and is green if all of those passed', async () => {
-    expect(await run('tests/src/host/good')).toMatchObject({ code: 0, stdout: '1 passed, 0 failed, 1 skipped\n' });
+  it('runs one lane by name', async () => {
+    const { code, stdout } = await run('--lane=lab');
+    expect(stdout).toMatch(/\n2 passed, 0 failed, 0 skipped\n$/);
+    expect(code).toBe(0);
+  });
+
+  it('runs a file by path, whatever its lane', async () => {
+    expect(await run('tests/slow')).toMatchObject({ code: 0, stdout: '1 passed, 0 failed, 0 skipped\n' });
   });
 
   it('fails if there was nothing to run', async () => {
