@@ -1,0 +1,56 @@
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { findMissing, PROJECT_ROOT } from './fixtures.js';
+
+/** The result of a command that was run with `--json`. */
+export interface JsonOutput {
+  readonly exitCode: number | undefined;
+  /** The parsed output. A command that prints one JSON value per line gives an array. */
+  readonly document: unknown;
+}
+
+export const createWorkDir = (): string => mkdtempSync(join(tmpdir(), 'medic-compatibility-'));
+
+/** Starts `./medic` in `workDir`. It inherits no API key, identity or configuration from the person who runs the tests. */
+export function spawnMedic(workDir: string, args: readonly string[], env: NodeJS.ProcessEnv = {}) {
+  const inherited = Object.entries(process.env).filter(([name]) =>
+    /^(PATH|HOME|TMPDIR|XDG_CACHE_HOME|TEMPORAL_CLI_PATH)$/.test(name),
+  );
+  return execa(process.execPath, [join(PROJECT_ROOT, 'medic'), ...args], {
+    cwd: workDir,
+    env: { ...Object.fromEntries(inherited), MEDIC_HOME: 'home', MEDIC_IDENTITY: 'identity.key', ...env },
+    extendEnv: false,
+    reject: false,
+    stdin: 'ignore',
+  });
+}
+
+/** Runs a command with `--json`. The command is split at spaces, so no argument can contain one. */
+export async function runJson(workDir: string, command: string, env?: NodeJS.ProcessEnv): Promise<JsonOutput> {
+  const { exitCode, stdout, stderr } = await spawnMedic(workDir, [...command.split(' '), '--json'], env);
+  if (stdout === '') throw new Error(`\`medic ${command}\` exited with ${exitCode} and printed no JSON: ${stderr}`);
+  const isJsonLines = stdout.startsWith('{"');
+  return { exitCode, document: JSON.parse(isJsonLines ? `[${stdout.split('\n').join(',')}]` : stdout) };
+}
+
+/** Lists what a script can rely on in an output: its version, its kind, and the path and type of every value. */
+export function describeShape({ document }: JsonOutput): string[] {
+  const { apiVersion, kind } = document as { apiVersion?: string; kind?: string };
+  const envelope = kind === undefined ? [] : [`${apiVersion} ${kind}`];
+  return [...new Set([...envelope, ...listPaths(document, '')])].sort();
+}
+
+function listPaths(value: unknown, path: string): string[] {
+  if (value === null) return [`${path}: null`];
+  if (typeof value !== 'object') return [`${path}: ${typeof value}`];
+  if (Array.isArray(value)) return [`${path}: array`, ...value.flatMap((item) => listPaths(item, `${path}[]`))];
+  return [`${path}: object`, ...Object.entries(value).flatMap(([key, child]) => listPaths(child, `${path}.${key}`))];
+}
+
+/** Returns the released entries that an output lacks. A key that was `null` in the release may now have any type. */
+export function findMissingKeys(released: readonly string[], output: JsonOutput): string[] {
+  const shape = describeShape(output);
+  return findMissing(released, [...shape, ...shape.map((entry) => entry.replace(/: \w+$/, ': null'))]);
+}
