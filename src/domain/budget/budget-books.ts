@@ -75,7 +75,7 @@ export const MAX_AGENTS = 16;
 export const MAX_TICKETS = 100;
 
 /**
- * Looks up an externally supplied key as an own property, because `function Object() { [native code] }` is a valid
+ * Looks up an externally supplied key as an own property, because `constructor` is a valid
  * agent name.
  */
 export const own = <T>(of: Readonly<Record<string, T>>, key: string): T | undefined =>
