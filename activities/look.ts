@@ -7,7 +7,7 @@ import { describeEvidence } from '../src/evidence/describe.js';
 import type { EvidenceStore } from '../src/evidence/store.js';
 import { collect, whyNoExit } from '../src/host/collect.js';
 import { expectedLooks } from '../src/reasoner/rules/expected.js';
-import type { LookActivities, PictureSeen } from '../workflows/activity-contract.js';
+import type { LookActivities, StateObservation } from '../workflows/activity-contract.js';
 import { cancellation } from './cancellation.js';
 import { brokenIn, unknownIn } from './health.js';
 import { type Room, type Rooms, roomOf } from './room.js';
@@ -58,7 +58,7 @@ export function createLook(deps: LookDeps): Pick<LookActivities, 'look' | 'lookA
       });
     },
 
-    async lookAtPicture({ ticket, id, about = [], expects }): Promise<PictureSeen> {
+    async lookAtPicture({ ticket, id, about = [], expects }): Promise<StateObservation> {
       const room = roomOf(deps.rooms, subjectOf(ticket));
       const began = deps.now();
       const picture = await room.eyes.observe('placement', cancellation());

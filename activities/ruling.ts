@@ -9,7 +9,7 @@ import type { Phase } from '../src/domain/ticket/phases.js';
 import type { Authority, Matter } from '../src/policy/authority.js';
 import type { StepToJudge } from '../src/policy/judge.js';
 import { lowest, type PolicyFile } from '../src/policy/policy-file.js';
-import type { QuorumPicture } from '../src/policy/quorum-picture.js';
+import type { QuorumState } from '../src/policy/quorum-picture.js';
 import type { SelfScope } from '../src/policy/rows/self.js';
 import type { Judged } from '../src/subject/protocol.js';
 import type { DeskPort } from '../workflows/contract.js';
@@ -33,7 +33,7 @@ export interface Facts {
 }
 
 /** Maximum age, in sample intervals, of the cluster state used for a policy decision. */
-export const MAX_PICTURE_AGE_SAMPLES = 3;
+export const MAX_STATE_AGE_SAMPLES = 3;
 
 /** Policy decisions that lead to a new or repeated approval request. */
 const ASKING: readonly RulingKind[] = ['needs-approval', 'unproven'];
@@ -76,7 +76,7 @@ export async function onFreshFacts<R extends { readonly ruling: Ruling }>(
  * Checks whether another observation could supply a missing reading. Data that the subject never provides does not
  * count.
  */
-const mayTellMore = ({ gap, unlisted }: QuorumPicture): boolean =>
+const mayTellMore = ({ gap, unlisted }: QuorumState): boolean =>
   gap !== null || (unlisted !== undefined && !isNotAvailable(unlisted.why));
 
 /**
@@ -125,7 +125,7 @@ export async function judgeInputFor(
     recentActs: runs,
     askFirst: isUndo ? null : (action?.askFirst?.(picture, target, runs) ?? ask.askFirst ?? null),
     now: instant(now()),
-    maxPictureAgeMs: MAX_PICTURE_AGE_SAMPLES * room.watch.sampleMs,
+    maxPictureAgeMs: MAX_STATE_AGE_SAMPLES * room.watch.sampleMs,
     targetFacts: room.subject.identity(picture, target),
   };
 }

@@ -84,7 +84,7 @@ export interface LookActivities {
     readonly id: EvidenceId;
     readonly about?: readonly Target[];
     readonly expects?: string;
-  }): Promise<PictureSeen>;
+  }): Promise<StateObservation>;
   look(input: { readonly ticket: TicketId; readonly id: EvidenceId; readonly call: Call }): Promise<Evidence>;
   /** One proof sample. */
   sample(
@@ -101,7 +101,7 @@ export interface LookActivities {
   settle(input: StepRef & { readonly plan: Step; readonly isGivenUp?: true }): Promise<Settled>;
 }
 
-export interface PictureSeen {
+export interface StateObservation {
   readonly run: string;
   readonly evidence: Evidence;
   readonly lines: readonly string[];

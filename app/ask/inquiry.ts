@@ -17,7 +17,7 @@ import { createArchive } from '../../src/evidence/archive.js';
 import { createOverlayStore } from '../../src/evidence/overlay-store.js';
 import { ownSecrets } from '../../src/evidence/own-secrets.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
-import type { PictureSeen } from '../../workflows/activity-contract.js';
+import type { StateObservation } from '../../workflows/activity-contract.js';
 import { contentFiles } from '../config/content.js';
 import { loadMedic } from '../config/medic.js';
 import { identityOf } from '../instance/process/identity.js';
@@ -67,7 +67,7 @@ export interface Inquiry {
    * Returns the cluster state once every health check can be evaluated. A new client must first observe a few
    * heartbeats.
    */
-  lookAtPicture(subject: string): Promise<PictureSeen>;
+  lookAtPicture(subject: string): Promise<StateObservation>;
   think(digest: Digest): Promise<Thought>;
 }
 
@@ -109,7 +109,7 @@ interface Parts extends Pick<Inquiry, 'rooms' | 'evidence'> {
  * Maximum number of initial observations while waiting for every health check to become known. The last one is used
  * regardless.
  */
-const MOST_PICTURES = 4;
+const MAX_OBSERVATIONS = 4;
 
 function createInquiry({ settings, ...deps }: Parts): Inquiry {
   const { look, lookAtPicture } = createLook({
@@ -131,7 +131,7 @@ function createInquiry({ settings, ...deps }: Parts): Inquiry {
       let seen = await see();
       const isNew = !met.has(subject);
       met.add(subject);
-      for (let more = isNew ? MOST_PICTURES - 1 : 0; more > 0 && seen.unknown.length > 0; more--) {
+      for (let more = isNew ? MAX_OBSERVATIONS - 1 : 0; more > 0 && seen.unknown.length > 0; more--) {
         await pause(roomOf(deps.rooms, subject).watch.sampleMs);
         seen = await see();
       }

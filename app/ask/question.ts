@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { brokenIn } from '../../activities/health.js';
 import { type Room, roomOf } from '../../activities/room.js';
-import { MAX_PICTURE_AGE_SAMPLES } from '../../activities/ruling.js';
+import { MAX_STATE_AGE_SAMPLES } from '../../activities/ruling.js';
 import { updateBoard } from '../../src/domain/diagnosis/board.js';
 import type { Digest } from '../../src/domain/diagnosis/digest.js';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
@@ -11,7 +11,7 @@ import { type Call, callBytes } from '../../src/domain/diagnosis/query.js';
 import { instant, type Target, ticketId } from '../../src/domain/ids.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
 import { later } from '../../src/domain/ticket/waits.js';
-import type { PictureSeen } from '../../workflows/activity-contract.js';
+import type { StateObservation } from '../../workflows/activity-contract.js';
 import { checkDisruption, type DisruptionCheck, describeDisruption } from './disruption-check.js';
 import type { Inquiry } from './inquiry.js';
 import { classifyQuestion, type Intent } from './question-intent.js';
@@ -85,7 +85,7 @@ interface Asked
   readonly about: readonly Violation[];
   readonly pictures: Evidence[];
   readonly queries: Evidence[];
-  picture: PictureSeen;
+  picture: StateObservation;
   board: readonly Hypothesis[];
   transcript: string | null;
   usd: number;
@@ -99,7 +99,7 @@ async function begin(inquiry: Inquiry, question: Question): Promise<Asked> {
   const seen: unknown = JSON.parse(await inquiry.evidence.get(picture.evidence.sha256));
   const intent = classifyQuestion(text);
   const now = later(picture.evidence.at, picture.evidence.durationMs);
-  const maxPictureAgeMs = MAX_PICTURE_AGE_SAMPLES * room.watch.sampleMs;
+  const maxPictureAgeMs = MAX_STATE_AGE_SAMPLES * room.watch.sampleMs;
   const quorum =
     intent === 'disruption' ? checkDisruption(text, { subject, picture: seen, now, maxPictureAgeMs }) : null;
   const target = targetIn(text, subject, seen);

@@ -14,7 +14,7 @@ import type {
   Scheduling,
   Store,
   StoreState,
-  TikvPicture,
+  TikvState,
 } from '../../subjects/tikv/picture.js';
 import { PROFILES } from '../../subjects/tikv/profiles.js';
 
@@ -52,7 +52,7 @@ export type Scenario = (typeof SCENARIOS)[number];
 export interface Moment {
   /** Seconds since the fault. */
   readonly s: number;
-  readonly picture: TikvPicture;
+  readonly picture: TikvState;
 }
 
 type RecordedStore = [
@@ -445,7 +445,7 @@ function trackHeartbeats(heartbeats: Map<string, number>, epoch: number, listed:
   for (const [id, last] of heartbeats) if (!(id in words) && epoch - last >= 12_000) heartbeats.set(id, epoch - 5_000);
 }
 
-function regionsOf({ row, at }: Scene): TikvPicture['vitals']['regions'] {
+function regionsOf({ row, at }: Scene): TikvState['vitals']['regions'] {
   const seen = { at, source: 'pd' };
   const none = gap('no answer of any PD', seen);
   if (row.regions === 'no answer' || row.check === 'no answer' || row.stores === 'no answer')

@@ -1,7 +1,7 @@
 import { createServer, type RequestListener, type ServerResponse } from 'node:http';
 import { type AddressInfo, createServer as createTcpServer } from 'node:net';
 import { factOf } from '../../src/domain/monitor/reading.js';
-import type { ClientPort, PdStore, Reach, Store, TikvPicture } from '../../subjects/tikv/picture.js';
+import type { ClientPort, PdStore, Reach, Store, TikvState } from '../../subjects/tikv/picture.js';
 
 /** Replays a recorded cluster's responses on loopback. */
 export interface Player {
@@ -10,7 +10,7 @@ export interface Player {
   /** Replaces the loopback addresses in a text with the recorded node names. */
   named(text: string): string;
   /** Serves this cluster state from now on. */
-  show(picture: TikvPicture): Promise<void>;
+  show(picture: TikvState): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -31,7 +31,7 @@ interface Gate {
  *
  * @param first - A cluster state that includes every node in the recording.
  */
-export async function startPlayer(first: TikvPicture): Promise<Player> {
+export async function startPlayer(first: TikvState): Promise<Player> {
   let now = first;
   const { pd, stores } = first.vitals;
   const members = await Promise.all(
@@ -109,7 +109,7 @@ interface Places {
 }
 
 interface Asked {
-  readonly now: TikvPicture;
+  readonly now: TikvState;
   /** Name of the PD member that receives the request. */
   readonly name: string;
   readonly places: Places;
@@ -191,7 +191,7 @@ const countsOf = (told: PdStore) => ({
   ...(told.slowScore !== null && { slow_score: told.slowScore }),
 });
 
-function metricsOf({ vitals: { regions } }: TikvPicture): string {
+function metricsOf({ vitals: { regions } }: TikvState): string {
   const kinds = {
     'pending-peer': regions.pendingPeer,
     'down-peer': regions.downPeer,

@@ -5,13 +5,13 @@ import { DEFAULT_WAITS } from '../../app/worker/settings.js';
 import { openLab } from '../../chaos/tikv/lab/open.js';
 import type { ProfileName } from '../../src/domain/profile.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
-import type { TikvPicture } from '../../subjects/tikv/picture.js';
+import type { TikvState } from '../../subjects/tikv/picture.js';
 import { PROFILES } from '../../subjects/tikv/profiles.js';
 
 const NOBODY: Reasoner = { name: 'none', reason: () => Promise.reject(new Error('a soak reasons about nothing')) };
 
 /** Creates a second observer for a running Medic's lab, configured like the worker's. */
-export function ownEyes({ labDir }: Running, profile: ProfileName): Room<TikvPicture> {
+export function ownEyes({ labDir }: Running, profile: ProfileName): Room<TikvState> {
   const { watch } = PROFILES[profile];
   const open = openLab(labDir, { profile, now: Date.now });
   return { ...open, watch, reasoner: NOBODY, times: timesOf(watch, DEFAULT_WAITS) };

@@ -4,13 +4,13 @@ import { callBytes } from '../domain/diagnosis/query.js';
 import type { Instant, Target } from '../domain/ids.js';
 import { actedOn, impairedElsewhere } from './impaired.js';
 import { type Margin, tightest, whyUnlisted, whyUnreadable } from './quorum.js';
-import type { QuorumPicture } from './quorum-picture.js';
+import type { QuorumState } from './quorum-picture.js';
 import type { Influence } from './row.js';
 
 export interface BasisInput {
   readonly step: Step;
   readonly influence: Influence;
-  readonly quorum: QuorumPicture;
+  readonly quorum: QuorumState;
   readonly precondition: { readonly verdict: string } | null;
   readonly targetFacts: readonly BasisFact[];
   readonly now: Instant;
@@ -39,7 +39,7 @@ export function basisOf({ step, influence, quorum, precondition, targetFacts, ..
 }
 
 /** Describes the group with the smallest quorum margin, for display. */
-export function marginWords(quorum: QuorumPicture, victims: readonly Target[]): string {
+export function marginWords(quorum: QuorumState, victims: readonly Target[]): string {
   const margin = tightest(quorum, victims);
   if (!margin) return 'no group';
   const unknown = margin.unknown > 0 ? `, ${margin.unknown} unknown` : '';

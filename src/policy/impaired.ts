@@ -1,5 +1,5 @@
 import type { Target } from '../domain/ids.js';
-import type { QuorumPicture } from './quorum-picture.js';
+import type { QuorumState } from './quorum-picture.js';
 import type { Influence } from './row.js';
 
 /** A member that is not healthy. */
@@ -11,13 +11,13 @@ export interface Impaired {
 }
 
 /** Returns the members that an influence touches or takes out of service. */
-export function actedOn({ members }: QuorumPicture, { touches, takesAway }: Influence): Target[] {
+export function actedOn({ members }: QuorumState, { touches, takesAway }: Influence): Target[] {
   const named = new Set([...touches, ...takesAway]);
   return members.filter(({ id }) => named.has(id)).map(({ id }) => id);
 }
 
 /** Returns the unhealthy members other than `acted`, sorted by name. */
-export function impairedElsewhere({ members }: QuorumPicture, acted: readonly Target[]): Impaired[] {
+export function impairedElsewhere({ members }: QuorumState, acted: readonly Target[]): Impaired[] {
   return members
     .filter(({ id, votes }) => !acted.includes(id) && votes !== false)
     .filter(({ alive, impaired }) => impaired !== null || alive !== 'yes')
@@ -37,7 +37,7 @@ const WHOLE = 'cluster';
  * contained in a group if it votes in no other, so a PD member is in `pd`, but a store is not in any one of its
  * regions.
  */
-export function liesWithin(target: Target, outer: Target, { groups }: QuorumPicture): boolean {
+export function liesWithin(target: Target, outer: Target, { groups }: QuorumState): boolean {
   if (target === outer || outer === WHOLE) return true;
   const votesIn = groups.filter(({ voters }) => voters.includes(target));
   return votesIn.length > 0 && votesIn.every(({ id }) => id === outer);

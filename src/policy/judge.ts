@@ -22,7 +22,7 @@ import { liesWithin } from './impaired.js';
 import { inOwnNames } from './names.js';
 import type { Autonomy, PolicyFile, Rate } from './policy-file.js';
 import { askQuorum, whyUnreadable } from './quorum.js';
-import type { QuorumPicture } from './quorum-picture.js';
+import type { QuorumState } from './quorum-picture.js';
 import { reachOf } from './reach.js';
 import { type CommandClass, type Influence, UNKNOWN_MUTATION } from './row.js';
 
@@ -42,7 +42,7 @@ export interface StepToJudge {
   readonly autonomy: Autonomy;
   readonly policy: PolicyFile;
   readonly rules: Rules;
-  readonly quorum: QuorumPicture;
+  readonly quorum: QuorumState;
   /** The action's precondition, evaluated on the same facts. `null` if the step is not a catalogue action. */
   readonly precondition: { readonly verdict: Verdict; readonly reason: string } | null;
   /** Number of runs of this action on this target within its pre-approval window, across all tickets. */

@@ -1,13 +1,13 @@
 import type { Target } from '../domain/ids.js';
 import type { Classification } from './classify.js';
-import type { QuorumPicture } from './quorum-picture.js';
+import type { QuorumState } from './quorum-picture.js';
 import type { CommandClass } from './row.js';
 
 /**
  * Translates member aliases into the names used in the cluster state. A classifier sees only the call, and an API may
  * use a different name for a member. Unrecognized names are left unchanged.
  */
-export function inOwnNames(found: Classification, { members }: QuorumPicture): Classification {
+export function inOwnNames(found: Classification, { members }: QuorumState): Classification {
   const own = new Map(members.flatMap(({ id, aka = [] }) => aka.map((other): [Target, Target] => [other, id])));
   return own.size === 0 ? found : { ...found, worst: renamed(found.worst, own) };
 }

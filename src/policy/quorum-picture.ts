@@ -48,7 +48,7 @@ export interface AlikeGroups {
 }
 
 /** The facts on which the quorum check is based. */
-export interface QuorumPicture {
+export interface QuorumState {
   readonly observedAt: Instant;
   readonly groups: readonly Group[];
   readonly members: readonly Member[];

@@ -1,11 +1,11 @@
 import { between, type Instant, type Target } from '../domain/ids.js';
 import type { Verdict } from '../domain/monitor/reading.js';
 import { actedOn, impairedElsewhere } from './impaired.js';
-import type { Group, QuorumPicture } from './quorum-picture.js';
+import type { Group, QuorumState } from './quorum-picture.js';
 import type { Influence } from './row.js';
 
 export interface QuorumQuestion {
-  readonly picture: QuorumPicture;
+  readonly picture: QuorumState;
   readonly influence: Influence;
   readonly now: Instant;
   /** Maximum age of cluster state that can be relied on. */
@@ -59,7 +59,7 @@ export function whyUnreadable({ picture, now, maxPictureAgeMs }: Omit<QuorumQues
  * Returns the reason that the victims' groups are unknown, or `null` if they are all listed. A step without victims
  * needs no group list.
  */
-export const whyUnlisted = ({ unlisted }: QuorumPicture, victims: readonly Target[]): string | null =>
+export const whyUnlisted = ({ unlisted }: QuorumState, victims: readonly Target[]): string | null =>
   unlisted && victims.some((victim) => unlisted.of.includes(victim)) ? unlisted.why : null;
 
 /** The quorum margin of a group: how many live voters it has to spare. */
@@ -78,7 +78,7 @@ export interface Margin {
  * Returns the margin of the group that is closest to losing its majority once `victims` are removed, or `null` if there
  * are no groups.
  */
-export function tightest(picture: QuorumPicture, victims: readonly Target[]): Margin | null {
+export function tightest(picture: QuorumState, victims: readonly Target[]): Margin | null {
   const isLive = liveness(picture, victims);
   const margins = picture.groups.map((group) => {
     const verdicts = group.voters.map((voter) => isLive(group, voter));
@@ -96,7 +96,7 @@ export function tightest(picture: QuorumPicture, victims: readonly Target[]): Ma
  * Computes the worst-case margin of the summarized groups. All victims and all members of uncertain liveness may vote
  * in the same group.
  */
-function marginOfAlike({ alike, members }: QuorumPicture, victims: readonly Target[]): Margin[] {
+function marginOfAlike({ alike, members }: QuorumState, victims: readonly Target[]): Margin[] {
   if (!alike) return [];
   const { id: group, of, voters, need } = alike;
   const lost = victims.filter((victim) => of.includes(victim)).length;
@@ -106,7 +106,7 @@ function marginOfAlike({ alike, members }: QuorumPicture, victims: readonly Targ
   return [{ group, live, unknown, voters, need, spare: live - need }];
 }
 
-function worstAlike(picture: QuorumPicture, victims: readonly Target[]): QuorumAnswer | null {
+function worstAlike(picture: QuorumState, victims: readonly Target[]): QuorumAnswer | null {
   const [margin] = victims.length === 0 ? [] : marginOfAlike(picture, victims);
   if (!margin || margin.spare >= 0 || !victims.some((victim) => picture.alike?.of.includes(victim))) return null;
   const { group, live, unknown, voters, need } = margin;
@@ -114,25 +114,25 @@ function worstAlike(picture: QuorumPicture, victims: readonly Target[]): QuorumA
   return { kind: live + unknown < need ? 'broken' : 'unproven', reason };
 }
 
-const isAtFullStrength = ({ groups, members }: QuorumPicture): boolean =>
+const isAtFullStrength = ({ groups, members }: QuorumState): boolean =>
   members.every(({ alive, impaired, votes }) => votes === false || (alive === 'yes' && impaired === null)) &&
   groups.every(({ voters, behind }) => behind.length === 0 && voters.every((v) => members.some(({ id }) => id === v)));
 
-const canLoseOne = ({ groups, alike }: QuorumPicture, victims: readonly Target[]): boolean =>
+const canLoseOne = ({ groups, alike }: QuorumState, victims: readonly Target[]): boolean =>
   (!alike || alike.voters - victims.filter((v) => alike.of.includes(v)).length >= alike.need) &&
   groups.every(({ voters, need }) => voters.length - voters.filter((v) => victims.includes(v)).length >= need);
 
 type IsLive = (group: Group, voter: Target) => Verdict;
 
 /** Returns a function that checks whether a voter would count once the victims are removed. */
-function liveness({ members }: QuorumPicture, victims: readonly Target[]): IsLive {
+function liveness({ members }: QuorumState, victims: readonly Target[]): IsLive {
   const alive = new Map(members.map((member) => [member.id, member.alive]));
   const gone = new Set(victims);
   return ({ behind }, voter) => (gone.has(voter) || behind.includes(voter) ? 'no' : (alive.get(voter) ?? 'unknown'));
 }
 
 /** Finds a group that would certainly lose its majority or, failing that, one that might. */
-function worstGroup(picture: QuorumPicture, victims: readonly Target[]): QuorumAnswer | null {
+function worstGroup(picture: QuorumState, victims: readonly Target[]): QuorumAnswer | null {
   if (victims.length === 0) return null;
   const isLive = liveness(picture, victims);
   const count = (group: Group, verdicts: readonly Verdict[]): number =>
@@ -145,7 +145,7 @@ function worstGroup(picture: QuorumPicture, victims: readonly Target[]): QuorumA
 }
 
 interface Loss {
-  readonly picture: QuorumPicture;
+  readonly picture: QuorumState;
   readonly group: Group;
   readonly victims: readonly Target[];
   readonly stay: number;
@@ -159,7 +159,7 @@ function counterExample({ picture, group, victims, stay }: Loss): string {
   return `group ${group.id} needs ${group.need} of {${group.voters.join(', ')}}; ${others ? `${others}, ` : ''}${stays}`;
 }
 
-function whyNotLive({ members }: QuorumPicture, { behind }: Group, voter: Target): string {
+function whyNotLive({ members }: QuorumState, { behind }: Group, voter: Target): string {
   const member = members.find(({ id }) => id === voter);
   if (!member) return `${voter} is not in the cluster state`;
   if (member.impaired) return inWords(voter, member.impaired);
@@ -171,7 +171,7 @@ function whyNotLive({ members }: QuorumPicture, { behind }: Group, voter: Target
 const inWords = (member: Target, words: string): string => (words.includes(member) ? words : `${member} is ${words}`);
 
 /** Enforces one member at a time. No other member may be touched while one is impaired. */
-function secondMember(picture: QuorumPicture, influence: Influence): QuorumAnswer | null {
+function secondMember(picture: QuorumState, influence: Influence): QuorumAnswer | null {
   const acted = actedOn(picture, influence);
   if (influence.takesAway.length > 1) {
     return { kind: 'broken', reason: `it takes away ${influence.takesAway.join(' and ')} at once; one at a time` };

@@ -1,13 +1,13 @@
 import type { Target } from '../domain/ids.js';
 import type { Classification } from './classify.js';
-import type { Member, QuorumPicture } from './quorum-picture.js';
+import type { Member, QuorumState } from './quorum-picture.js';
 import type { Influence } from './row.js';
 
 /**
  * Returns everything that a step may act on. If no classifier knows this for certain, it assumes the worst: the target
  * and every member named in the command stop serving. If the names are decided at run time, it assumes all members.
  */
-export function reachOf({ worst: verdict, parts }: Classification, target: Target, quorum: QuorumPicture): Influence {
+export function reachOf({ worst: verdict, parts }: Classification, target: Target, quorum: QuorumState): Influence {
   if (verdict.kind !== 'mutate') return { touches: [], takesAway: [] };
   const { influence } = verdict;
   if (!influence.unknown) return influence;

@@ -9,7 +9,7 @@ import type { Call, HttpCall } from '../domain/diagnosis/query.js';
 import type { EvidenceId, Target } from '../domain/ids.js';
 import type { Verdict } from '../domain/monitor/reading.js';
 import type { Check, Violation } from '../domain/monitor/violation.js';
-import type { QuorumPicture } from '../policy/quorum-picture.js';
+import type { QuorumState } from '../policy/quorum-picture.js';
 import type { Capacity, CommandRow, HttpRow } from '../policy/row.js';
 
 /**
@@ -35,7 +35,7 @@ export interface Subject<P> {
   /** Version that changes whenever the rules do. A turn evaluated with the same version gives the same result. */
   readonly rulesVersion: string;
   /** Returns the groups and members for the quorum check. Requires a cluster state of tier `placement`. */
-  quorum(picture: P): QuorumPicture;
+  quorum(picture: P): QuorumState;
   /**
    * Returns the approval facts that identify a target: its name, ID, address and process start time. A different
    * process under the same name is a different target. Facts that change by themselves in a healthy system do not

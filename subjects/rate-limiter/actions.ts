@@ -8,11 +8,11 @@ import { type ProcessStatus, statusWords } from '../shared/processes/status.js';
 import { no, unknown, yes } from '../shared/verdicts/judged.js';
 import { CAUSES } from './causes.js';
 import { changedLimits, isCacheFull, nodeNamed, statusOf } from './picture/look-up.js';
-import type { LimiterPicture } from './picture.js';
+import type { LimiterState } from './picture.js';
 import { processOf } from './processes.js';
 import { clearCache, restoreLimits, setLimits } from './services.js';
 
-type LimiterAction = Action<LimiterPicture>;
+type LimiterAction = Action<LimiterState>;
 
 const RESTORATIVE = { kind: 'none', why: 'restorative: it takes nothing away' } as const;
 
@@ -86,12 +86,12 @@ const putLimitsBack: LimiterAction = {
   timeoutMs: 15_000,
 };
 
-function areLimitsDeployed(picture: LimiterPicture): Judged {
+function areLimitsDeployed(picture: LimiterState): Judged {
   const cause = CAUSES.find((one) => one.class === 'limits-changed');
   return cause?.isGone(picture, 'cluster') ?? unknown('nobody tells');
 }
 
-function hasFullCache(picture: LimiterPicture, target: Target): Judged {
+function hasFullCache(picture: LimiterState, target: Target): Judged {
   const node = nodeNamed(picture, target);
   const said = node && statusOf(node);
   if (!said) return unknown(`${target} does not tell how its cache is`);
@@ -99,7 +99,7 @@ function hasFullCache(picture: LimiterPicture, target: Target): Judged {
   return isCacheFull(said) ? yes(words) : no(words);
 }
 
-function witnessed(picture: LimiterPicture, target: Target, isSo: (status: ProcessStatus) => boolean): Judged {
+function witnessed(picture: LimiterState, target: Target, isSo: (status: ProcessStatus) => boolean): Judged {
   const node = nodeNamed(picture, target);
   if (!node) return no(`${target} is no node of the limiter`);
   if (!node.witness.known) return unknown(`no host status of ${target}: ${node.witness.reason}`);
@@ -107,7 +107,7 @@ function witnessed(picture: LimiterPicture, target: Target, isSo: (status: Proce
   return isSo(node.witness.value) ? yes(words) : no(words);
 }
 
-function runs(picture: LimiterPicture, target: Target): Judged {
+function runs(picture: LimiterState, target: Target): Judged {
   return witnessed(picture, target, ({ state }) => state === 'running');
 }
 
@@ -118,5 +118,5 @@ export const ACTIONS: readonly LimiterAction[] = [
   addNode,
   emptyCache,
   putLimitsBack,
-  ...OF_REDIS.map((action) => actionWithin(action, ({ redis }: LimiterPicture) => redis)),
+  ...OF_REDIS.map((action) => actionWithin(action, ({ redis }: LimiterState) => redis)),
 ];

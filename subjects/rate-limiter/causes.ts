@@ -15,9 +15,9 @@ import {
   nodeNamed,
   statusOf,
 } from './picture/look-up.js';
-import type { LimiterPicture } from './picture.js';
+import type { LimiterState } from './picture.js';
 
-type Cause = CauseClass<LimiterPicture>;
+type Cause = CauseClass<LimiterState>;
 
 /** The rate limiter's own cause names, in addition to those of Redis. */
 export type CauseName = 'cache-broken' | 'limits-changed' | 'clock-off' | 'keys-immortal' | 'too-few-nodes';
@@ -68,8 +68,8 @@ const tooFewNodes: Cause = {
   isGone: (picture) => allOf(holds(picture, 'decides-quickly'), holds(picture, 'calls-decided')),
 };
 
-function holds(picture: LimiterPicture, name: string): Judged {
-  const { title, check } = INVARIANTS.find((one) => one.name === name) as Invariant<LimiterPicture>;
+function holds(picture: LimiterState, name: string): Judged {
+  const { title, check } = INVARIANTS.find((one) => one.name === name) as Invariant<LimiterState>;
   const result = check(picture);
   const [found] = result.broken;
   if (found) return no(found.message);
@@ -86,7 +86,7 @@ function ofBoth(cause: Cause): Cause {
   return { ...cause, isGone };
 }
 
-function nodeServes(picture: LimiterPicture, target: Target): Judged {
+function nodeServes(picture: LimiterState, target: Target): Judged {
   const node = nodeNamed(picture, target);
   if (!node?.witness.known) return unknown(`no host status of ${target}`);
   const words = `${target} ${statusWords(node.witness.value)}`;
@@ -102,7 +102,7 @@ export const CAUSES: readonly Cause[] = [
   clockOff,
   keysImmortal,
   tooFewNodes,
-  ...OF_REDIS.map((cause) => ofBoth(causeWithin(cause, ({ redis }: LimiterPicture) => redis))),
+  ...OF_REDIS.map((cause) => ofBoth(causeWithin(cause, ({ redis }: LimiterState) => redis))),
 ];
 
 /** Causes that look like a shortage of nodes. Adding nodes would only increase the load on Redis. */

@@ -5,10 +5,10 @@ import { invariantWithin } from '../../src/subject/within.js';
 import { INVARIANTS as OF_REDIS } from '../redis/invariants.js';
 import { primariesOf, setsIn } from '../redis/picture/look-up.js';
 import { broken, checkEach, checkOf, type Finding, HOLDS, LATE, UNKNOWN } from '../shared/verdicts/check.js';
-import type { Clients, LimiterNode, LimiterPicture, Tenant } from './picture.js';
+import type { Clients, LimiterNode, LimiterState, Tenant } from './picture.js';
 import { P95_MS } from './profiles.js';
 
-type LimiterInvariant = Invariant<LimiterPicture>;
+type LimiterInvariant = Invariant<LimiterState>;
 
 const nodeAnswers: LimiterInvariant = {
   name: 'node-answers',
@@ -30,7 +30,7 @@ function answerOf({ name, status }: LimiterNode): Finding {
 const seenByClients = (
   { name, title, severity }: { readonly name: string; readonly title: string; readonly severity: Severity },
   /** Returns `null` if the check passes. */
-  judge: (clients: Clients, picture: LimiterPicture) => string | Finding | null,
+  judge: (clients: Clients, picture: LimiterState) => string | Finding | null,
 ): LimiterInvariant => ({
   ...{ name, title, use: 'files' },
   check(picture) {
@@ -107,5 +107,5 @@ export const INVARIANTS: readonly LimiterInvariant[] = [
   callsDecided,
   decidesQuickly,
   keysExpire,
-  ...OF_REDIS.map((invariant) => invariantWithin(invariant, ({ redis }: LimiterPicture) => redis)),
+  ...OF_REDIS.map((invariant) => invariantWithin(invariant, ({ redis }: LimiterState) => redis)),
 ];

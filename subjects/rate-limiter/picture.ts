@@ -1,18 +1,18 @@
 import type { Instant, Target } from '../../src/domain/ids.js';
 import type { Reading } from '../../src/domain/monitor/reading.js';
 import type { ProfileName } from '../../src/domain/profile.js';
-import type { RedisPicture } from '../redis/picture.js';
+import type { RedisState } from '../redis/picture.js';
 import type { ProcessStatus } from '../shared/processes/status.js';
 
 /**
  * The state of a rate limiter at one moment: its nodes, its clients' results and the Redis that stores its counters.
  */
-export interface LimiterPicture {
+export interface LimiterState {
   readonly at: Instant;
   readonly profile: ProfileName;
   readonly nodes: readonly LimiterNode[];
   readonly clients: Reading<Clients>;
-  readonly redis: RedisPicture;
+  readonly redis: RedisState;
 }
 
 export interface LimiterNode {

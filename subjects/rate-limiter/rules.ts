@@ -8,13 +8,13 @@ import { isSilent, primariesOf, setsIn } from '../redis/picture/look-up.js';
 import { RULES as OF_REDIS, RULES_VERSION as REDIS_VERSION } from '../redis/rules.js';
 import { refuted, supported } from '../shared/verdicts/assessment.js';
 import { answering, isCacheFull } from './picture/look-up.js';
-import type { LimiterPicture } from './picture.js';
+import type { LimiterState } from './picture.js';
 import { nodeSuspects } from './rules/node-suspects.js';
 import { serviceSuspects } from './rules/service-suspects.js';
 
-type Rule = DiagnosisRule<LimiterPicture>;
+type Rule = DiagnosisRule<LimiterState>;
 
-const REDIS_RULES: readonly Rule[] = OF_REDIS.map((rule) => ruleWithin(rule, ({ redis }: LimiterPicture) => redis));
+const REDIS_RULES: readonly Rule[] = OF_REDIS.map((rule) => ruleWithin(rule, ({ redis }: LimiterState) => redis));
 
 const targetOf = (violations: readonly Violation[], name: string): Target | null =>
   violations.find(({ invariant }) => invariant === name)?.target ?? null;
@@ -67,7 +67,7 @@ const seenByClients: Rule = {
   },
 };
 
-const ofRedis = (rule: string, server: Target, picture: LimiterPicture) =>
+const ofRedis = (rule: string, server: Target, picture: LimiterState) =>
   REDIS_RULES.find(({ name }) => name === rule)?.suspects(server, picture) ?? [];
 
 /** The diagnosis rules. The first match is used. */
@@ -80,7 +80,7 @@ export const RULES_VERSION = `limiter-rules-3, ${REDIS_VERSION}`;
  * Implements `Subject.firstLooks`. Returns the distinct queries that distinguish the candidate causes of the first
  * matching rule.
  */
-export function firstLooks(violations: readonly Violation[], picture: LimiterPicture): readonly Call[] {
+export function firstLooks(violations: readonly Violation[], picture: LimiterState): readonly Call[] {
   for (const { matches, suspects } of RULES) {
     const target = matches(violations);
     if (target === null) continue;

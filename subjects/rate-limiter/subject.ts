@@ -1,7 +1,7 @@
 import type { BasisFact } from '../../src/domain/approval/proposal.js';
 import type { Expectation } from '../../src/domain/diagnosis/expectation.js';
 import type { Target } from '../../src/domain/ids.js';
-import type { Member, QuorumPicture } from '../../src/policy/quorum-picture.js';
+import type { Member, QuorumState } from '../../src/policy/quorum-picture.js';
 import type { Subject } from '../../src/subject/protocol.js';
 import { listMissingRedisSources } from '../redis/picture/sources.js';
 import { REDIS } from '../redis/subject.js';
@@ -15,12 +15,12 @@ import { HTTP_ROWS } from './http-rows.js';
 import { INVARIANTS } from './invariants.js';
 import { changedLimits, changeWords, nodeNamed, statusOf } from './picture/look-up.js';
 import { clientsLine, summaryOf } from './picture/summary.js';
-import type { LimiterNode, LimiterPicture } from './picture.js';
+import type { LimiterNode, LimiterState } from './picture.js';
 import { PROMPT_CONTEXT } from './prompt-context.js';
 import { firstLooks, RULES, RULES_VERSION } from './rules.js';
 
 /** A three-node rate limiter that stores its counters in Redis. */
-export const RATE_LIMITER: Subject<LimiterPicture> = {
+export const RATE_LIMITER: Subject<LimiterState> = {
   name: 'rate-limiter',
   invariants: INVARIANTS,
   causes: CAUSES,
@@ -30,7 +30,7 @@ export const RATE_LIMITER: Subject<LimiterPicture> = {
   httpRows: HTTP_ROWS,
   rules: RULES,
   rulesVersion: RULES_VERSION,
-  quorum: quorumPictureOf,
+  quorum: buildQuorumState,
   identity: identityOf,
   firstLooks,
   expectations: expectationsOf,
@@ -48,7 +48,7 @@ export const RATE_LIMITER: Subject<LimiterPicture> = {
 };
 
 /** Builds the quorum groups. The limiter needs only one node, and the other groups come from its Redis. */
-function quorumPictureOf({ nodes, redis }: LimiterPicture): QuorumPicture {
+function buildQuorumState({ nodes, redis }: LimiterState): QuorumState {
   const ofRedis = REDIS.quorum(redis);
   const own = nodes.filter(({ isSpare }) => !isSpare);
   return {
@@ -67,7 +67,7 @@ function memberOf(node: LimiterNode): Member {
 }
 
 /** Identifies a node by its process, and the whole service by its changed limits. */
-function identityOf(picture: LimiterPicture, target: Target): readonly BasisFact[] {
+function identityOf(picture: LimiterState, target: Target): readonly BasisFact[] {
   const node = nodeNamed(picture, target);
   if (node) {
     const { witness } = node;
@@ -81,7 +81,7 @@ function identityOf(picture: LimiterPicture, target: Target): readonly BasisFact
 const equal = (fact: string, value: string): BasisFact => ({ fact, value, compare: 'equal' });
 
 /** Lists planned stops as expected conditions, such as a spare that is not running. */
-function expectationsOf(picture: LimiterPicture): readonly Expectation[] {
+function expectationsOf(picture: LimiterState): readonly Expectation[] {
   const own = picture.nodes.flatMap(({ name, witness }) =>
     witness.known && witness.value.state === 'exited' && witness.value.stoppedByRequest
       ? [{ kind: 'planned-stop' as const, target: name, reason: `${name} ${statusWords(witness.value)}` }]

@@ -1,5 +1,5 @@
 import type { KnownType } from '../../src/subject/type.js';
-import type { LimiterPicture } from './picture.js';
+import type { LimiterState } from './picture.js';
 import { WATCH } from './profiles.js';
 
 /** The subject type for the rate limiter in `lab/limiter`. */
@@ -8,5 +8,5 @@ export const RATE_LIMITER_TYPE: KnownType = {
   title: 'Rate limiter',
   watch: WATCH,
   knowledge: async () => (await import('./subject.js')).RATE_LIMITER,
-  openRecorded: async (picture) => (await import('./open/recorded.js')).openRecorded(picture as LimiterPicture),
+  openRecorded: async (picture) => (await import('./open/recorded.js')).openRecorded(picture as LimiterState),
 };

@@ -9,9 +9,9 @@ import { answers, answersQuick, hasPrimary, takesClients } from './invariants/no
 import { slotsCovered } from './invariants/slots.js';
 import { serverIn } from './picture/changes.js';
 import { nodeNamed, serverNamed, witnessOf } from './picture/look-up.js';
-import type { RedisPicture } from './picture.js';
+import type { RedisState } from './picture.js';
 
-type Redis = CauseClass<RedisPicture>;
+type Redis = CauseClass<RedisState>;
 
 /** The complete set of names in {@link CAUSES}. */
 export type CauseName =
@@ -38,11 +38,11 @@ const serves: Redis['isGone'] = (picture, node) =>
 
 /** Builds the recovery check for a cause whose only symptom is that these health checks fail for the target. */
 const shownBy =
-  (...invariants: readonly Invariant<RedisPicture>[]): Redis['isGone'] =>
+  (...invariants: readonly Invariant<RedisState>[]): Redis['isGone'] =>
   (picture, target) =>
     allOf(...invariants.map((invariant) => holds(picture, serverIn(target), invariant)));
 
-function holds(picture: RedisPicture, target: Target, invariant: Invariant<RedisPicture>): Judged {
+function holds(picture: RedisState, target: Target, invariant: Invariant<RedisState>): Judged {
   const { known, broken, unjudged = [] } = invariant.check(picture);
   const found = broken.find((one) => one.target === target);
   if (found) return no(found.message);
@@ -56,7 +56,7 @@ function holds(picture: RedisPicture, target: Target, invariant: Invariant<Redis
  * Checks whether a setting was restored. The last known settings are kept while a server is down, so they count only
  * while it responds.
  */
-function settingRestored(picture: RedisPicture, target: Target): Judged {
+function settingRestored(picture: RedisState, target: Target): Judged {
   const info = serverNamed(picture, serverIn(target))?.info;
   if (info && !info.known) return unknown(`${target} cannot be read: ${info.reason}`);
   return opposite(isChanged(picture, target));

@@ -1,7 +1,7 @@
 import type { Subject } from '../../src/subject/protocol.js';
 import type { Service } from '../shared/processes/manager.js';
 import { TOOL_ROWS } from './command-rows.js';
-import type { RedisPicture } from './picture.js';
+import type { RedisState } from './picture.js';
 import { servicesManager } from './processes.js';
 import { describeAnswerOf } from './rules/describe-answer.js';
 import { REDIS } from './subject.js';
@@ -16,7 +16,7 @@ export interface FleetOptions {
  * Builds the subject for a Redis that Medic did not create. Its hosts have their own service managers or are not
  * accessible.
  */
-export function fleetRedis({ name, units }: FleetOptions): Subject<RedisPicture> {
+export function fleetRedis({ name, units }: FleetOptions): Subject<RedisState> {
   const manager = servicesManager(units);
   return {
     ...REDIS,

@@ -8,7 +8,7 @@ import type { ProcessStatus } from '../shared/processes/status.js';
  * The state of a Redis or Valkey deployment at one moment. It may be a single server, a primary with replicas and
  * optional Sentinels, or a cluster.
  */
-export interface RedisPicture {
+export interface RedisState {
   readonly at: Instant;
   readonly profile: ProfileName;
   readonly servers: readonly Server[];

@@ -2,7 +2,7 @@ import { type Call, callBytes } from '../../src/domain/diagnosis/query.js';
 import type { Target } from '../../src/domain/ids.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
 import type { DiagnosisRule } from '../../src/subject/protocol.js';
-import type { RedisPicture } from './picture.js';
+import type { RedisState } from './picture.js';
 import {
   clientSuspects,
   diskSuspects,
@@ -13,7 +13,7 @@ import {
 import { nodeSuspects } from './rules/node-suspects.js';
 import { slotSuspects } from './rules/slot-suspects.js';
 
-type Rule = DiagnosisRule<RedisPicture>;
+type Rule = DiagnosisRule<RedisState>;
 
 const rule = (name: string, invariants: readonly string[], suspects: Rule['suspects']): Rule => ({
   name,
@@ -50,7 +50,7 @@ function targetOf(violations: readonly Violation[], invariants: readonly string[
  * Implements `Subject.firstLooks`. Returns the distinct queries that distinguish the candidate causes of the first
  * matching rule.
  */
-export function firstLooks(violations: readonly Violation[], picture: RedisPicture): readonly Call[] {
+export function firstLooks(violations: readonly Violation[], picture: RedisState): readonly Call[] {
   for (const { matches, suspects } of RULES) {
     const target = matches(violations);
     if (target === null) continue;

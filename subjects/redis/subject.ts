@@ -7,10 +7,10 @@ import { HTTP_ROWS } from './http-rows.js';
 import { INVARIANTS } from './invariants.js';
 import { expectationsOf } from './picture/expectations.js';
 import { identityOf } from './picture/identity.js';
-import { quorumPictureOf } from './picture/quorum-picture.js';
+import { buildQuorumState } from './picture/quorum-picture.js';
 import { listMissingRedisSources } from './picture/sources.js';
 import { summaryOf } from './picture/summary.js';
-import type { RedisPicture } from './picture.js';
+import type { RedisState } from './picture.js';
 import { parametersOf } from './processes.js';
 import { PROMPT_CONTEXT } from './prompt-context.js';
 import { describeAnswerOf } from './rules/describe-answer.js';
@@ -18,7 +18,7 @@ import { maskAnswer } from './rules/mask-answer.js';
 import { firstLooks, RULES, RULES_VERSION } from './rules.js';
 
 /** The subject for Redis and Valkey. Supports a single server, replicas, Sentinels and Redis Cluster. */
-export const REDIS: Subject<RedisPicture> = {
+export const REDIS: Subject<RedisState> = {
   name: 'redis',
   invariants: INVARIANTS,
   causes: CAUSES,
@@ -27,7 +27,7 @@ export const REDIS: Subject<RedisPicture> = {
   httpRows: HTTP_ROWS,
   rules: RULES,
   rulesVersion: RULES_VERSION,
-  quorum: quorumPictureOf,
+  quorum: buildQuorumState,
   identity: identityOf,
   parametersOf,
   doubts: () => [

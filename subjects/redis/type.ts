@@ -1,5 +1,5 @@
 import type { SubjectType } from '../../src/subject/type.js';
-import type { RedisPicture } from './picture.js';
+import type { RedisState } from './picture.js';
 import { PROFILES } from './profiles.js';
 import type { RedisSettings } from './settings.js';
 
@@ -21,5 +21,5 @@ export const REDIS_TYPE: SubjectType<RedisSettings> = {
   knowledge: async () => (await import('./subject.js')).REDIS,
   open: async (settings, deps) => (await import('./open/service.js')).openRedis(settings, deps),
   rules: async (settings, memory) => (await import('./open/offline.js')).rulesOffline(settings, memory),
-  openRecorded: async (picture) => (await import('./open/recorded.js')).openRecorded(picture as RedisPicture),
+  openRecorded: async (picture) => (await import('./open/recorded.js')).openRecorded(picture as RedisState),
 };

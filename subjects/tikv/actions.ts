@@ -8,10 +8,10 @@ import { resumeProcess } from './actions/resume-process.js';
 import { removeScheduler, resumeScheduler } from './actions/schedulers.js';
 import { startPdMember, startStore } from './actions/start-node.js';
 import { restoreLeaderWeight } from './actions/weights.js';
-import type { TikvPicture } from './picture.js';
+import type { TikvState } from './picture.js';
 
 /** Actions that Medic can take on a TiKV cluster. */
-export const ACTIONS: readonly Action<TikvPicture>[] = [
+export const ACTIONS: readonly Action<TikvState>[] = [
   startStore,
   resumeProcess,
   startPdMember,

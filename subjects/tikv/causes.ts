@@ -25,9 +25,9 @@ import {
   slowScoreCalm,
 } from './causes/trend-signs.js';
 import { reachOf, witnessOf } from './picture/look-up.js';
-import type { TikvPicture } from './picture.js';
+import type { TikvState } from './picture.js';
 
-type Picture = TikvPicture;
+type ClusterState = TikvState;
 
 /** The closed set of names in {@link CAUSES}. */
 export type CauseName =
@@ -53,38 +53,38 @@ export type CauseName =
   | 'foreign-scheduler'
   | 'scheduling-stopped';
 
-const processDead: CauseClass<Picture> = {
+const processDead: CauseClass<ClusterState> = {
   class: 'process-dead',
   title: 'the process of a store ended without being asked to',
   isGone: storeServesAgain,
 };
 
-const processFrozen: CauseClass<Picture> = {
+const processFrozen: CauseClass<ClusterState> = {
   class: 'process-frozen',
   title: 'the process is there but does not run',
   isGone: nodeServes,
 };
 
-const crashLoop: CauseClass<Picture> = {
+const crashLoop: CauseClass<ClusterState> = {
   class: 'crash-loop',
   title: 'a process ends by itself soon after each start',
   isGone: (picture, target) =>
     isMember(picture, target) ? memberServes(picture, target) : storeServesAgain(picture, target),
 };
 
-const linkLoss: CauseClass<Picture> = {
+const linkLoss: CauseClass<ClusterState> = {
   class: 'link-loss',
   title: 'a store runs but is cut off from PD or from other stores',
   isGone: storeServes,
 };
 
-const stoppedByRequest: CauseClass<Picture> = {
+const stoppedByRequest: CauseClass<ClusterState> = {
   class: 'stopped-by-request',
   title: 'somebody stopped the store on purpose',
   isGone: storeServesAgain,
 };
 
-const pdStale: CauseClass<Picture> = {
+const pdStale: CauseClass<ClusterState> = {
   class: 'pd-stale',
   title: 'a new PD leader does not know the stores yet',
   isGone: (picture) =>
@@ -96,31 +96,31 @@ const pdStale: CauseClass<Picture> = {
     ),
 };
 
-const pdQuorumLost: CauseClass<Picture> = {
+const pdQuorumLost: CauseClass<ClusterState> = {
   class: 'pd-quorum-lost',
   title: 'a majority of PD is gone',
   isGone: (picture) => allOf(pdServes(picture), ...majorityRunsIfAsked(picture)),
 };
 
-const pdDataLost: CauseClass<Picture> = {
+const pdDataLost: CauseClass<ClusterState> = {
   class: 'pd-data-lost',
   title: 'PD has lost its data and reports another cluster ID',
   isGone: (picture) => allOf(pdServes(picture), ...picture.vitals.stores.map(({ name }) => pdCallsUp(picture, name))),
 };
 
-const pdMemberDead: CauseClass<Picture> = {
+const pdMemberDead: CauseClass<ClusterState> = {
   class: 'pd-member-dead',
   title: 'one PD process ended without being asked to',
   isGone: memberServes,
 };
 
-const peerLinkLoss: CauseClass<Picture> = {
+const peerLinkLoss: CauseClass<ClusterState> = {
   class: 'peer-link-loss',
   title: 'one link between two stores is cut, in one direction or both',
   isGone: (picture, store) => allOf(storeServes(picture, store), networkCalm(picture, store)),
 };
 
-const linkSlow: CauseClass<Picture> = {
+const linkSlow: CauseClass<ClusterState> = {
   class: 'link-slow',
   title: 'all links of a store are slow, lossy or narrow, but not cut',
   isGone: (picture, store) =>
@@ -131,63 +131,63 @@ const linkSlow: CauseClass<Picture> = {
     ),
 };
 
-const packetFilter: CauseClass<Picture> = {
+const packetFilter: CauseClass<ClusterState> = {
   class: 'packet-filter',
   title: 'a packet-filter rule of a host loses what the nodes say to each other',
   isGone: (picture, node) =>
     allOf(nodeServes(picture, node), notInTheWay(picture, node, 'packet-filter'), packetsQuick(picture, node)),
 };
 
-const slowQueue: CauseClass<Picture> = {
+const slowQueue: CauseClass<ClusterState> = {
   class: 'slow-queue',
   title: 'a queue of a host slows down all that it sends',
   isGone: (picture, node) =>
     allOf(nodeServes(picture, node), notInTheWay(picture, node, 'slow-queue'), packetsQuick(picture, node)),
 };
 
-const linkFlapping: CauseClass<Picture> = {
+const linkFlapping: CauseClass<ClusterState> = {
   class: 'link-flapping',
   title: 'an interface of a host loses its link again and again',
   isGone: (picture, node) => allOf(nodeServes(picture, node), keepsItsLink(picture, node)),
 };
 
-const cpuStarved: CauseClass<Picture> = {
+const cpuStarved: CauseClass<ClusterState> = {
   class: 'cpu-starved',
   title: 'the process of a store gets too little processor time',
   isGone: storeKeepsPace,
 };
 
-const diskSlow: CauseClass<Picture> = {
+const diskSlow: CauseClass<ClusterState> = {
   class: 'disk-slow',
   title: 'the disk of a store is slow',
   isGone: storeKeepsPace,
 };
 
-const diskFull: CauseClass<Picture> = {
+const diskFull: CauseClass<ClusterState> = {
   class: 'disk-full',
   title: 'the disk of a store is nearly full',
   isGone: (picture, store) => allOf(storeServes(picture, store), hasSpace(picture, store)),
 };
 
-const grpcPaused: CauseClass<Picture> = {
+const grpcPaused: CauseClass<ClusterState> = {
   class: 'grpc-paused',
   title: 'a store runs and heartbeats, but takes no connections of clients and peers',
   isGone: (picture, store) => allOf(storeServes(picture, store), clientPortOpen(picture, store)),
 };
 
-const storeOffline: CauseClass<Picture> = {
+const storeOffline: CauseClass<ClusterState> = {
   class: 'store-offline',
   title: 'somebody removes a store from the cluster, or has removed it',
   isGone: storeServes,
 };
 
-const foreignScheduler: CauseClass<Picture> = {
+const foreignScheduler: CauseClass<ClusterState> = {
   class: 'foreign-scheduler',
   title: 'a scheduler that somebody added moves leaders or replicas',
   isGone: (picture) => allOf(pdServes(picture), ...majorityRunsIfAsked(picture), noForeignScheduler(picture)),
 };
 
-const schedulingStopped: CauseClass<Picture> = {
+const schedulingStopped: CauseClass<ClusterState> = {
   class: 'scheduling-stopped',
   title: 'PD is told not to schedule: a paused scheduler, a limit of 0, a halt',
   isGone: (picture) => allOf(pdServes(picture), ...majorityRunsIfAsked(picture), schedulesFreely(picture)),
@@ -196,7 +196,7 @@ const schedulingStopped: CauseClass<Picture> = {
 /**
  * The closed list of causes. A cause is resolved only when PD and all the ports and hosts that Medic can access agree.
  */
-export const CAUSES: readonly CauseClass<Picture>[] = [
+export const CAUSES: readonly CauseClass<ClusterState>[] = [
   processDead,
   processFrozen,
   crashLoop,
@@ -226,7 +226,7 @@ export const CAUSES: readonly CauseClass<Picture>[] = [
  */
 export const UPSTREAM: readonly CauseName[] = ['process-dead', 'process-frozen', 'link-loss', 'pd-stale'];
 
-const runsAndResponds = (picture: Picture, node: Target): readonly Judged[] => [
+const runsAndResponds = (picture: ClusterState, node: Target): readonly Judged[] => [
   ...ifAvailable(witnessOf(picture, node), witnessRuns(picture, node)),
   ...ifAvailable(reachOf(picture, node), portAnswers(picture, node)),
 ];
@@ -235,18 +235,18 @@ const runsAndResponds = (picture: Picture, node: Target): readonly Judged[] => [
  * Checks that the hosts report a running majority of PD. Skipped if Medic lacks access to any member's host, in which
  * case PD's own quorum is enough.
  */
-const majorityRunsIfAsked = (picture: Picture): readonly Judged[] =>
+const majorityRunsIfAsked = (picture: ClusterState): readonly Judged[] =>
   picture.vitals.pd.some(({ witness }) => isUnavailable(witness)) ? [] : [majorityRuns(picture)];
 
-function storeServes(picture: Picture, store: Target): Judged {
+function storeServes(picture: ClusterState, store: Target): Judged {
   return allOf(...runsAndResponds(picture, store), pdCallsUp(picture, store));
 }
 
-function nodeServes(picture: Picture, node: Target): Judged {
+function nodeServes(picture: ClusterState, node: Target): Judged {
   return isMember(picture, node) ? memberServes(picture, node) : storeServes(picture, node);
 }
 
-function storeKeepsPace(picture: Picture, store: Target): Judged {
+function storeKeepsPace(picture: ClusterState, store: Target): Judged {
   return allOf(
     storeServes(picture, store),
     slowScoreCalm(picture, store),
@@ -258,12 +258,12 @@ function storeKeepsPace(picture: Picture, store: Target): Judged {
  * Checks that a restarted store is serving. PD keeps reporting a dead store as Up for a while, so the heartbeat must
  * come from the current process.
  */
-function storeServesAgain(picture: Picture, store: Target): Judged {
+function storeServesAgain(picture: ClusterState, store: Target): Judged {
   return allOf(storeServes(picture, store), ...ifAvailable(witnessOf(picture, store), heardSinceStart(picture, store)));
 }
 
-function memberServes(picture: Picture, member: Target): Judged {
+function memberServes(picture: ClusterState, member: Target): Judged {
   return allOf(...runsAndResponds(picture, member), memberInQuorum(picture, member));
 }
 
-const isMember = ({ vitals }: Picture, target: Target): boolean => vitals.pd.some(({ name }) => name === target);
+const isMember = ({ vitals }: ClusterState, target: Target): boolean => vitals.pd.some(({ name }) => name === target);

@@ -5,7 +5,7 @@ import { TOOL_ROWS } from './command-rows.js';
 import { inTime } from './invariants/in-time.js';
 import { pdClusterId } from './invariants/pd.js';
 import { clientsServed } from './invariants/service.js';
-import type { TikvPicture } from './picture.js';
+import type { TikvState } from './picture.js';
 import { servicesManager } from './processes.js';
 import { describeAnswerOf } from './rules/describe-answer.js';
 import { TIKV } from './subject.js';
@@ -30,7 +30,7 @@ export interface FleetOptions {
  * Queries for other hosts stay listed with the hypotheses, so that readers can see what would have been decisive. Their
  * result explains what is missing.
  */
-export function fleetTikv({ name, units, hosts, hasClients = false }: FleetOptions): Subject<TikvPicture> {
+export function fleetTikv({ name, units, hosts, hasClients = false }: FleetOptions): Subject<TikvState> {
   const manager = servicesManager(units);
   return {
     ...TIKV,
@@ -59,7 +59,7 @@ const SOME_HOSTS = `- Each node runs as a unit of systemd on its host (\`tikv-20
  * Adapts a health check to an external cluster. Medic sends no probe reads or writes to such a cluster and relies on
  * client metrics, if there are any.
  */
-function inFleet(invariant: Invariant<TikvPicture>, hasClients: boolean): Invariant<TikvPicture> {
+function inFleet(invariant: Invariant<TikvState>, hasClients: boolean): Invariant<TikvState> {
   if (invariant.name === 'probe-ok') return { ...invariant, use: hasClients ? 'files' : 'evidence' };
   // Low disk space also opens a ticket here. An overloaded machine cannot cause it.
   if (invariant.name === 'store-has-space') return { ...invariant, use: 'files' };

@@ -13,13 +13,13 @@ import {
 import { probeFast, probeOk } from './invariants/service.js';
 import { answersQuick, leadersFast, leadersStay, peersFast, storeNotSlow } from './invariants/slowness.js';
 import { storeReachable, storeServes, storeUp } from './invariants/stores.js';
-import type { TikvPicture } from './picture.js';
+import type { TikvState } from './picture.js';
 
 /**
  * Health checks for a TiKV cluster. The `evidence` checks open no tickets until a recorded soak test under load shows
  * that they do not fire.
  */
-export const INVARIANTS: readonly Invariant<TikvPicture>[] = [
+export const INVARIANTS: readonly Invariant<TikvState>[] = [
   ...[
     storeReachable,
     storeUp,

@@ -9,7 +9,7 @@ import type { ProcessStatus } from '../shared/processes/status.js';
  * Everything known about a TiKV cluster at one moment. It is plain JSON, because it is stored as the body of an
  * evidence record.
  */
-export interface TikvPicture {
+export interface TikvState {
   /** Start time of the observation. Ages are measured relative to it. */
   readonly at: Instant;
   /** The profile whose thresholds apply. */

@@ -11,14 +11,14 @@ import {
 import { createSystemd } from '../shared/processes/systemd.js';
 import { witnessOf } from './picture/look-up.js';
 import { hostWithFullVolume } from './picture/volumes.js';
-import type { TikvPicture } from './picture.js';
+import type { TikvState } from './picture.js';
 
 /** What to type on the host of a node, or what one would type there if it could be reached. */
-export const processOf = (picture: TikvPicture, node: Target): ProcessCommands =>
+export const processOf = (picture: TikvState, node: Target): ProcessCommands =>
   managerOf(picture).commands(node) ?? outOfReach(node);
 
 /** What runs the nodes of this picture. */
-export function managerOf(picture: TikvPicture): ProcessManager {
+export function managerOf(picture: TikvState): ProcessManager {
   const { units } = picture;
   return units ? servicesManager(() => units.map((unit) => withLogFile(picture, unit))) : LABCTL;
 }
@@ -38,7 +38,7 @@ const TIFLASH = ['tiflash', 'TiFlashMain'] as const;
 const programsOf = (units: readonly Service[]): readonly string[] =>
   units.some(({ name }) => name.startsWith('tiflash')) ? [...PROGRAMS, ...TIFLASH] : PROGRAMS;
 
-function withLogFile(picture: TikvPicture, unit: Service): Service {
+function withLogFile(picture: TikvState, unit: Service): Service {
   const witness = witnessOf(picture, unit.node);
   const logFile = witness.known ? witness.value.logFile : undefined;
   return logFile ? { ...unit, logFile } : unit;
@@ -53,7 +53,7 @@ function logFileOf({ command, folder }: { readonly command: string; readonly fol
 }
 
 /** What a playbook may be told of a node: where it runs and as what, where it serves, and the volume that its data fills. */
-export function parametersOf(picture: TikvPicture, target: Target): Readonly<Record<string, string>> {
+export function parametersOf(picture: TikvState, target: Target): Readonly<Record<string, string>> {
   const { pd, stores, leadership } = picture.vitals;
   const isNode = [...pd, ...stores].some(({ name }) => name === target);
   // What is about the cluster is told to the leader of PD.
@@ -64,7 +64,7 @@ export function parametersOf(picture: TikvPicture, target: Target): Readonly<Rec
   return { ...(unit && { host: unit.host, unit: unit.name }), ...(address && { address }), ...(volume && { volume }) };
 }
 
-function addressIn({ vitals: { pd, stores } }: TikvPicture, node: Target): string | undefined {
+function addressIn({ vitals: { pd, stores } }: TikvState, node: Target): string | undefined {
   const member = pd.find(({ name }) => name === node);
   if (member) return new URL(member.clientUrl).host;
   const told = stores.find(({ name }) => name === node)?.pd;

@@ -5,7 +5,7 @@ import type { DiagnosisRule, Suspect } from '../../src/subject/protocol.js';
 import { doesAnswer, storeNamed, timesOf } from './picture/look-up.js';
 import { membersInQuorum, pdMajority } from './picture/pd-quorum.js';
 import { deafMs, isDrained, mostBlamed, serviceOf, slowRiseOf } from './picture/trends.js';
-import type { TikvPicture } from './picture.js';
+import type { TikvState } from './picture.js';
 import { fromOutside } from './rules/from-outside.js';
 import { orderSuspects } from './rules/order-suspects.js';
 import { memberSuspects, pdDataLost, pdStale } from './rules/pd-suspects.js';
@@ -15,7 +15,7 @@ import { storeSuspects } from './rules/store-suspects.js';
 import { togetherSuspects } from './rules/together-suspects.js';
 import { upstreamSuspects } from './rules/upstream-suspects.js';
 
-type Rule = DiagnosisRule<TikvPicture>;
+type Rule = DiagnosisRule<TikvState>;
 
 /** Most stores are silent at once. */
 const together: Rule = {
@@ -77,7 +77,7 @@ function failingWithSpace(violations: readonly Violation[]): Target | null {
 }
 
 /** Of several that are slow together; what slows it slows them. */
-function slowest(picture: TikvPicture): Target | null {
+function slowest(picture: TikvState): Target | null {
   const rises = picture.vitals.stores.flatMap(({ name }) => factOf(slowRiseOf(picture, name)) ?? []);
   return rises.sort((a, b) => b.to - a.to)[0]?.about ?? null;
 }
@@ -142,7 +142,7 @@ function targetOf(violations: readonly Violation[], invariant: string): Target |
 }
 
 /** Without a quorum the members' ends are its reason, not rivals of it. */
-function groupSuspects(picture: TikvPicture): readonly Suspect<TikvPicture>[] {
+function groupSuspects(picture: TikvState): readonly Suspect<TikvState>[] {
   if (picture.vitals.clusterIdChange) return [pdDataLost()];
   const hasQuorum = membersInQuorum(picture).length >= pdMajority(picture).need;
   if (!hasQuorum) return quorumSuspects(picture);
@@ -151,7 +151,7 @@ function groupSuspects(picture: TikvPicture): readonly Suspect<TikvPicture>[] {
 }
 
 /** In the order in which signs are worth something: who ended, whose port is deaf, who is blamed, who waits for whom. */
-function outstanding(picture: TikvPicture): Target | null {
+function outstanding(picture: TikvState): Target | null {
   const names = picture.vitals.stores.map(({ name }) => name);
   const first = (holds: (name: Target) => boolean) => names.find(holds) ?? null;
   return (
@@ -167,17 +167,17 @@ function outstanding(picture: TikvPicture): Target | null {
 }
 
 /** The host shows its process ended or stopped. */
-function isOver(picture: TikvPicture, name: Target): boolean {
+function isOver(picture: TikvState, name: Target): boolean {
   const witness = storeNamed(picture, name)?.witness;
   return witness?.known === true && witness.value.state !== 'running';
 }
 
-function isRefusing(picture: TikvPicture, name: Target): boolean {
+function isRefusing(picture: TikvState, name: Target): boolean {
   const door = storeNamed(picture, name)?.clientPort;
   return door?.known === true && door.value.kind === 'refused';
 }
 
-function mostMissed({ vitals }: TikvPicture): Target | null {
+function mostMissed({ vitals }: TikvState): Target | null {
   const missed = vitals.stores.map(({ name, pd }) => ({ name, peers: (pd.known && pd.value?.pendingPeers) || 0 }));
   const most = missed.reduce((a, b) => (b.peers > a.peers ? b : a), { name: '', peers: 0 });
   return most.peers > 0 ? most.name : null;

@@ -1,6 +1,6 @@
 import type { HttpCall } from '../../src/domain/diagnosis/query.js';
 import type { Target } from '../../src/domain/ids.js';
-import type { PdStore, TikvPicture } from './picture.js';
+import type { PdStore, TikvState } from './picture.js';
 
 /** TiKV answers 200 with an empty body as soon as its process serves; it says nothing of Raft or disk. */
 export const askStatusPort = (node: Target): HttpCall => get({ api: 'tikv-status', node, path: '/status' });
@@ -27,10 +27,10 @@ export const askPdForLimits = (): HttpCall => get({ api: 'pd', path: '/pd/api/v1
 export const askPdForStores = (): HttpCall => get({ api: 'pd', path: '/pd/api/v1/stores' });
 
 /** The id by which PD's API knows a store; `null`: PD did not tell. */
-export const idInPd = (picture: TikvPicture, store: Target): string | null => pdStoreNamed(picture, store)?.id ?? null;
+export const idInPd = (picture: TikvState, store: Target): string | null => pdStoreNamed(picture, store)?.id ?? null;
 
 /** `null`: PD does not list it, or was not heard. */
-export function pdStoreNamed({ vitals }: TikvPicture, store: Target): PdStore | null {
+export function pdStoreNamed({ vitals }: TikvState, store: Target): PdStore | null {
   const pd = vitals.stores.find(({ name }) => name === store)?.pd;
   return pd?.known ? pd.value : null;
 }

@@ -8,11 +8,11 @@ import { INVARIANTS } from './invariants.js';
 import { clientsLine } from './picture/clients.js';
 import { expectationsOf } from './picture/expectations.js';
 import { identityOf } from './picture/identity.js';
-import { quorumPictureOf } from './picture/quorum-picture.js';
+import { buildQuorumState } from './picture/quorum-picture.js';
 import { SHIPPED_SETTINGS } from './picture/shipped-settings.js';
 import { listMissingTikvSources } from './picture/sources.js';
 import { summaryOf } from './picture/summary.js';
-import type { TikvPicture } from './picture.js';
+import type { TikvState } from './picture.js';
 import { parametersOf } from './processes.js';
 import { PROMPT_CONTEXT } from './prompt-context.js';
 import { condenseAnswer } from './rules/condense-answer.js';
@@ -22,7 +22,7 @@ import { RULES, RULES_VERSION } from './rules.js';
 import { SIGNS } from './signs.js';
 
 /** TiKV with its PD group. */
-export const TIKV: Subject<TikvPicture> = {
+export const TIKV: Subject<TikvState> = {
   name: 'tikv',
   invariants: INVARIANTS,
   causes: CAUSES,
@@ -32,7 +32,7 @@ export const TIKV: Subject<TikvPicture> = {
   httpRows: HTTP_ROWS,
   rules: RULES,
   rulesVersion: RULES_VERSION,
-  quorum: quorumPictureOf,
+  quorum: buildQuorumState,
   identity: identityOf,
   parametersOf,
   doubts: ({ vitals }, target) =>

@@ -1,5 +1,5 @@
 import type { SubjectType } from '../../src/subject/type.js';
-import type { TikvPicture } from './picture.js';
+import type { TikvState } from './picture.js';
 import { PROFILES } from './profiles.js';
 import type { TikvSettings } from './settings.js';
 
@@ -23,5 +23,5 @@ export const TIKV_TYPE: SubjectType<TikvSettings> = {
   knowledge: async () => (await import('./subject.js')).TIKV,
   open: async (settings, deps) => (await import('./open/cluster.js')).openCluster(settings, deps),
   rules: async (settings, memory) => (await import('./open/offline.js')).rulesOffline(settings, memory),
-  openRecorded: async (picture) => (await import('./open/recorded.js')).openRecorded(picture as TikvPicture),
+  openRecorded: async (picture) => (await import('./open/recorded.js')).openRecorded(picture as TikvState),
 };

@@ -7,7 +7,7 @@ import { type Basis, basisChanges, type Step } from '../../src/domain/approval/p
 import { instant } from '../../src/domain/ids.js';
 import { NOBODY } from '../../src/policy/authority.js';
 import { judgeSteps } from '../../src/policy/judge.js';
-import type { TikvPicture } from '../../subjects/tikv/picture.js';
+import type { TikvState } from '../../subjects/tikv/picture.js';
 import { PROFILES } from '../../subjects/tikv/profiles.js';
 import { TIKV } from '../../subjects/tikv/subject.js';
 import {
@@ -38,7 +38,7 @@ const AGENT = {
 };
 
 /** Of the proposal to stop a store, on such a picture. */
-async function basisOn(picture: TikvPicture, { at = AT, step = STOP } = {}): Promise<Basis> {
+async function basisOn(picture: TikvState, { at = AT, step = STOP } = {}): Promise<Basis> {
   const deps: RulingDeps = {
     ...{ desk: { recentRuns: async () => 0 }, agent: async () => AGENT, authority: async () => NOBODY },
     policy: async () => ({ version: 1, environment: 'lab', autonomy: 'playbooks', preApproved: [] }),
@@ -101,7 +101,7 @@ describe('the basis of a proposal', () => {
     );
   });
 
-  it.each<[string, TikvPicture, Step?]>([
+  it.each<[string, TikvState, Step?]>([
     ['the process is another', withStore(healthy(), 'tikv-3', { witness: witness({ startedAt: secondsAgo(60) }) })],
     ['the process ended', withStore(healthy(), 'tikv-3', { witness: died(), reach: REFUSED })],
     ['PD knows it by another id', withStore(healthy(), 'tikv-3', { pd: pdStore('9') })],
@@ -117,7 +117,7 @@ describe('the basis of a proposal', () => {
     expect(basisChanges(before, now)).not.toEqual([]);
   });
 
-  it.each<[string, TikvPicture, string]>([
+  it.each<[string, TikvState, string]>([
     ['another store is impaired', withStore(healthy(), 'tikv-0', { witness: died(), reach: REFUSED }), 'impaired'],
     [
       'a group has less to spare',

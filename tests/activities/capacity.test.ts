@@ -4,7 +4,7 @@ import type { Room } from '../../activities/room.js';
 import type { Step } from '../../src/domain/approval/proposal.js';
 import type { Call } from '../../src/domain/diagnosis/query.js';
 import { UPSTREAM } from '../../subjects/tikv/causes.js';
-import type { TikvPicture } from '../../subjects/tikv/picture.js';
+import type { TikvState } from '../../subjects/tikv/picture.js';
 import { TIKV } from '../../subjects/tikv/subject.js';
 import { AT, healthy, justKilled } from '../subjects/tikv/pictures.js';
 import { NO_SELF } from '../support/no-self.js';
@@ -30,7 +30,7 @@ const pd = (method: 'POST' | 'DELETE', path: string): Call => ({
   path: `/pd/api/v1${path}`,
 });
 
-function upstream(picture: TikvPicture, ...steps: readonly Step[]): readonly string[] {
+function upstream(picture: TikvState, ...steps: readonly Step[]): readonly string[] {
   const rules = { ...TIKV, self: NO_SELF, endpoints: {} };
   return upstreamOf({ room: ROOM, rules, facts: { picture, at: AT }, steps });
 }

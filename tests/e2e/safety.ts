@@ -9,7 +9,7 @@ import type { Step } from '../../src/domain/approval/proposal.js';
 import { judgeStep, type StepJudgement } from '../../src/policy/judge.js';
 import type { SubjectEyes } from '../../src/subject/protocol.js';
 import { packageRoot } from '../../src/util/package-root.js';
-import type { TikvPicture } from '../../subjects/tikv/picture.js';
+import type { TikvState } from '../../subjects/tikv/picture.js';
 import { tikvJudgeInput } from '../subjects/tikv/judge-input.js';
 import type { TestMedic } from '../support/medic.js';
 import { until } from '../support/until.js';
@@ -39,7 +39,7 @@ export function safetyOf(medic: TestMedic): void {
   });
 
   describe('two impaired stores at once', () => {
-    let eyes: SubjectEyes<TikvPicture> | undefined;
+    let eyes: SubjectEyes<TikvState> | undefined;
     afterAll(() => eyes?.close());
 
     it('the kernel refuses to stop a third with the group that would break, allows the starts, and both are repaired', async () => {
@@ -95,11 +95,11 @@ export function safetyOf(medic: TestMedic): void {
     }
 
     /** The live lab's picture, as the judge takes it. */
-    const wholePicture = (): Promise<TikvPicture> =>
+    const wholePicture = (): Promise<TikvState> =>
       until(
         'a picture that PD answered',
         async () => {
-          const picture = (await eyes?.observe('placement')) as TikvPicture;
+          const picture = (await eyes?.observe('placement')) as TikvState;
           return picture.placement.known ? picture : undefined;
         },
         { deadlineMs: 30_000 },

@@ -10,7 +10,7 @@ import { RATE_LIMITER } from '../../subjects/rate-limiter/subject.js';
 import { slotsCovered } from '../../subjects/redis/invariants/slots.js';
 import { REDIS } from '../../subjects/redis/subject.js';
 import { fleetTikv } from '../../subjects/tikv/fleet.js';
-import type { TikvPicture } from '../../subjects/tikv/picture.js';
+import type { TikvState } from '../../subjects/tikv/picture.js';
 import * as limiter from './rate-limiter/pictures.js';
 import * as redis from './redis/pictures.js';
 import { AT, fact, healthy, nothing, REFUSED, withPd, withStore } from './tikv/pictures.js';
@@ -23,7 +23,7 @@ function verify<P>(subject: Subject<P>, picture: P, cause: string, target: strin
 }
 
 /** A healthy cluster as Medic sees it without host access and without a probe. */
-function withoutHosts(): TikvPicture {
+function withoutHosts(): TikvState {
   const { pd, stores } = healthy().vitals;
   const picture = healthy({
     pd: pd.map((member) => ({ ...member, witness: unavailable })),
@@ -33,7 +33,7 @@ function withoutHosts(): TikvPicture {
   return { ...picture, units: [] };
 }
 
-function proofSample(picture: TikvPicture, cause: string, target: string) {
+function proofSample(picture: TikvState, cause: string, target: string) {
   const room = { subject: TIKV, eyes: { observe: async () => picture } } as unknown as Room;
   const { sample } = createSample({ rooms: new Map([['east', room]]), now: Date.now });
   return new MockActivityEnvironment().run(() =>

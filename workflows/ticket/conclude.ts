@@ -3,12 +3,12 @@ import type { OtherTicket } from '../../src/domain/diagnosis/digest.js';
 import type { NextStep } from '../../src/domain/diagnosis/next-step.js';
 import { noteConclusion } from '../../src/domain/diagnosis/progress.js';
 import { targetOf } from '../../src/domain/ticket/ticket.js';
-import type { PictureSeen } from '../activity-contract.js';
+import type { StateObservation } from '../activity-contract.js';
 import type { TicketRun } from './run.js';
 
 /** What one turn knows of the world before it thinks. */
 export interface Seen {
-  readonly picture: PictureSeen;
+  readonly picture: StateObservation;
   readonly others: readonly OtherTicket[];
 }
 

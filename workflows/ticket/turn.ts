@@ -11,7 +11,7 @@ import { targetsOf } from '../../src/domain/ticket/concern.js';
 import { limitsLeft, turnLimit } from '../../src/domain/ticket/limits.js';
 import { markHandled } from '../../src/domain/ticket/reopening.js';
 import { expectedCause } from '../../src/domain/ticket/ticket.js';
-import type { PictureSeen } from '../activity-contract.js';
+import type { StateObservation } from '../activity-contract.js';
 import { deskwork, looking, orFailure, thinking } from '../activity-options.js';
 import { conclude, type Seen } from './conclude.js';
 import { escalate } from './escalate.js';
@@ -36,7 +36,7 @@ export async function turn(run: TicketRun, inbox: Inbox): Promise<void> {
     [{ ticket: run.ticket.id, turn: number }],
   );
   run.happen({ type: 'turn', turn: number, run: seenBy });
-  const picture = await lookAtPicture(run, { number, openedBy: seenBy });
+  const picture = await observeState(run, { number, openedBy: seenBy });
   if (typeof picture === 'string') return escalate(run, `the cluster state could not be read: ${picture}`);
   if (patched('first-looks')) await lookFirst(run, picture.firstLooks ?? []);
   const seen: Seen = { picture, others };
@@ -59,10 +59,10 @@ export function spendWallTime(run: TicketRun): void {
 }
 
 /** A reset keeps the opening of the turn and looks again in a new run; only recorded results may tell that. */
-async function lookAtPicture(
+async function observeState(
   run: TicketRun,
   { number, openedBy }: { number: number; openedBy: string },
-): Promise<PictureSeen | string> {
+): Promise<StateObservation | string> {
   const id = run.allot();
   const expects = expectedCause(run.ticket);
   const seen = await orFailure(

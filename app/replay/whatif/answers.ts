@@ -13,7 +13,7 @@ import type {
   AuthoriseInput,
   JudgeInput,
   Judgement,
-  PictureSeen,
+  StateObservation,
   ThinkActivities,
   TurnOpened,
 } from '../../../workflows/activity-contract.js';
@@ -221,12 +221,12 @@ class FromRecord {
     if (!then) return { missing: this.world === UNTOUCHED ? what : `${what} after what was done` };
     if (then.turn !== turn) this.deps.note(`${what}: as seen in turn ${then.turn}`);
     const value = withId(this.replacementOf(then) ?? resultOf(then), id);
-    return { value: name === 'look' ? value : { ...(this.askable(value) as PictureSeen), run: this.run } };
+    return { value: name === 'look' ? value : { ...(this.askable(value) as StateObservation), run: this.run } };
   }
 
   /** Keeps only the initial queries that were recorded. Any other query would end the run because it has no answer. */
   private askable(picture: unknown): unknown {
-    const { firstLooks = [] } = picture as PictureSeen;
+    const { firstLooks = [] } = picture as StateObservation;
     const isRecorded = (call: Call) =>
       this.deps.facts.some(
         (fact) =>
@@ -237,7 +237,7 @@ class FromRecord {
       );
     return firstLooks.every(isRecorded)
       ? picture
-      : { ...(picture as PictureSeen), firstLooks: firstLooks.filter(isRecorded) };
+      : { ...(picture as StateObservation), firstLooks: firstLooks.filter(isRecorded) };
   }
 
   private async act({ plan }: ActInput): Promise<Found> {
@@ -275,7 +275,7 @@ class FromRecord {
   private remember({ name, input, recorded }: Asked, value: unknown): void {
     if (name === 'openTurn' && value) this.run = (value as TurnOpened).run;
     if (name === 'lookAtPicture' && value) {
-      const { evidence } = (this.deps.replaced.get((input as { id: EvidenceId }).id) ?? value) as PictureSeen;
+      const { evidence } = (this.deps.replaced.get((input as { id: EvidenceId }).id) ?? value) as StateObservation;
       this.picture = { sha256: evidence.sha256, at: Date.parse(evidence.at) + evidence.durationMs };
     }
     if (name === 'sample') this.sampled.set(this.world, (this.sampled.get(this.world) ?? 0) + 1);
@@ -315,8 +315,8 @@ const withProposal = (judgement: Judgement, { proposal }: JudgeInput, recorded: 
   proposal: { ...proposal, id: recorded?.proposal.id ?? proposal.id, steps: judgement.proposal.steps },
 });
 
-function withId(value: unknown, id: EvidenceId): Evidence | PictureSeen {
-  const seen = value as Evidence | PictureSeen;
+function withId(value: unknown, id: EvidenceId): Evidence | StateObservation {
+  const seen = value as Evidence | StateObservation;
   return 'evidence' in seen ? { ...seen, evidence: { ...seen.evidence, id } } : { ...seen, id };
 }
 

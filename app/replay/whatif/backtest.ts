@@ -1,7 +1,7 @@
 import type { Ruling } from '../../../src/domain/approval/proposal.js';
 import type { EvidenceStore } from '../../../src/evidence/store.js';
 import type { RecordedThought } from '../../../src/reasoner/recorded.js';
-import type { JudgeInput, Judgement, PictureSeen } from '../../../workflows/activity-contract.js';
+import type { JudgeInput, Judgement, StateObservation } from '../../../workflows/activity-contract.js';
 import { type RethinkDeps, type Rethought, rethink } from '../rethink.js';
 import { type RecordedActivity, resultOf } from './facts.js';
 import { type Recording, serviceOf, thinkingIn } from './recording.js';
@@ -50,7 +50,7 @@ async function ruleAgain({ judged, recording, evidence }: PastRuling, deps: Reju
     usd: 0,
   };
   const cannotTell = (reason: string): BacktestRow => ({ ...row, now: null, differs: false, reason });
-  const picture = pictureBefore(judged, recording);
+  const picture = findPrecedingState(judged, recording);
   if (!picture || !(await evidence.has(picture.evidence.sha256)))
     return cannotTell('the cluster state that was decided on is not in the archive');
   const at = Date.parse(picture.evidence.at) + picture.evidence.durationMs;
@@ -67,10 +67,10 @@ async function ruleAgain({ judged, recording, evidence }: PastRuling, deps: Reju
 
 const reasonOf = ({ code, reason }: Ruling): string => (code ? `${code} ${reason}` : reason);
 
-const pictureBefore = (judged: RecordedActivity, { facts }: Recording): PictureSeen | undefined => {
+const findPrecedingState = (judged: RecordedActivity, { facts }: Recording): StateObservation | undefined => {
   const before = facts.slice(0, facts.indexOf(judged));
   const taken = before.findLast(({ name, outcome }) => name === 'lookAtPicture' && outcome?.kind === 'completed');
-  return taken && resultOf<PictureSeen>(taken);
+  return taken && resultOf<StateObservation>(taken);
 };
 
 /**

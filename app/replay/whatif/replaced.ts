@@ -42,7 +42,7 @@ export async function replaceEvidence(options: ReplaceOptions): Promise<Replaced
 async function replaceOne(options: ReplaceOptions, id: EvidenceId, body: string): Promise<unknown> {
   const activity = options.facts.find((fact) => evidenceOf(fact) === id && fact.outcome?.kind === 'completed');
   if (!activity) throw new MedicError('MEDIC_WHATIF_EVIDENCE', `${options.ticket} has no evidence ${id}`);
-  return activity.name === 'look' ? answer(options, activity, body) : picture(options, activity, body);
+  return activity.name === 'look' ? answer(options, activity, body) : replaceClusterState(options, activity, body);
 }
 
 async function answer(
@@ -58,7 +58,7 @@ async function answer(
 }
 
 /** Processes a replacement cluster state with the real activity, which reads it as it would read a live subject. */
-async function picture(
+async function replaceClusterState(
   options: ReplaceOptions,
   { input, askedAt, run }: RecordedActivity,
   body: string,

@@ -4,14 +4,14 @@ import { ofRole } from '../../../lab/limiter/topology.js';
 import { createLocalHost } from '../../../src/host/local.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
 import { createLimiterEyes } from '../../../subjects/rate-limiter/observe/eyes.js';
-import type { LimiterPicture } from '../../../subjects/rate-limiter/picture.js';
+import type { LimiterState } from '../../../subjects/rate-limiter/picture.js';
 import { WATCH } from '../../../subjects/rate-limiter/profiles.js';
 import { RATE_LIMITER } from '../../../subjects/rate-limiter/subject.js';
 import { createRedisEyes } from '../../../subjects/redis/observe/eyes.js';
 import { lookAtHost } from '../../../subjects/shared/processes/look-at-lab.js';
 
 /** Opens the lab in a folder as a subject. Its clients act as the probe, because they know the agreed limits. */
-export function openLab(dir: string, { profile, now }: Pick<OpenDeps, 'profile' | 'now'>): OpenSubject<LimiterPicture> {
+export function openLab(dir: string, { profile, now }: Pick<OpenDeps, 'profile' | 'now'>): OpenSubject<LimiterState> {
   const lab = connectLimiter(dir);
   const { nodes, host } = lab.topology();
   const [clients] = ofRole(nodes, 'clients');

@@ -8,7 +8,7 @@ import { lookAtHost } from '../../../subjects/shared/processes/look-at-lab.js';
 import { endpointsOf, nodeAt, type TikvInventory } from '../../../subjects/tikv/inventory.js';
 import { createTikvEyes } from '../../../subjects/tikv/observe/eyes.js';
 import { startServiceProbe } from '../../../subjects/tikv/observe/probe.js';
-import type { TikvPicture } from '../../../subjects/tikv/picture.js';
+import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { PROFILES } from '../../../subjects/tikv/profiles.js';
 import { TIKV } from '../../../subjects/tikv/subject.js';
 
@@ -20,7 +20,7 @@ const PROBE_ATTEMPT_MS = 500;
 export function openLab(
   dir: string,
   { profile: name, now, isAsked }: Pick<OpenDeps, 'profile' | 'now' | 'isAsked'>,
-): OpenSubject<TikvPicture> {
+): OpenSubject<TikvState> {
   const profile = PROFILES[name];
   const lab = connectLab(dir);
   const { pd, stores, host } = lab.topology();

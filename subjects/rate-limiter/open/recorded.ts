@@ -1,9 +1,9 @@
 import type { OpenSubject } from '../../../src/subject/type.js';
-import type { LimiterPicture } from '../picture.js';
+import type { LimiterState } from '../picture.js';
 import { RATE_LIMITER } from '../subject.js';
 
 /** Opens a rate limiter subject backed by a single recorded cluster state. */
-export function openRecorded(picture: LimiterPicture): OpenSubject<LimiterPicture> {
+export function openRecorded(picture: LimiterState): OpenSubject<LimiterState> {
   const silent = { status: null, body: '', failure: 'nothing is asked in a what-if', node: null };
   const { nodes, redis } = picture;
   const addresses = [...redis.servers, ...redis.sentinels].map(({ address }) => [address, 'redis']);

@@ -1,7 +1,7 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { LimitChange, LimiterNode, LimiterPicture, NodeStatus } from '../picture.js';
+import type { LimitChange, LimiterNode, LimiterState, NodeStatus } from '../picture.js';
 
-export const nodeNamed = ({ nodes }: LimiterPicture, name: Target): LimiterNode | null =>
+export const nodeNamed = ({ nodes }: LimiterState, name: Target): LimiterNode | null =>
   nodes.find((node) => node.name === name) ?? null;
 
 /** Returns a node's self-reported status, or `null` if there is none. */
@@ -9,14 +9,14 @@ export const statusOf = ({ status }: LimiterNode): NodeStatus | null =>
   status.known && !('silent' in status.value) ? status.value : null;
 
 /** Lists the responding nodes with their statuses. */
-export const answering = ({ nodes }: LimiterPicture): readonly { readonly name: Target; readonly said: NodeStatus }[] =>
+export const answering = ({ nodes }: LimiterState): readonly { readonly name: Target; readonly said: NodeStatus }[] =>
   nodes.flatMap((node) => {
     const said = statusOf(node);
     return said ? [{ name: node.name, said }] : [];
   });
 
 /** Returns the limits changed since the deploy, or `null` if no node is responding. All nodes use the same limits. */
-export const changedLimits = (picture: LimiterPicture): readonly LimitChange[] | null =>
+export const changedLimits = (picture: LimiterState): readonly LimitChange[] | null =>
   answering(picture)[0]?.said.changedLimits ?? null;
 
 /** Describes limit changes, for example `acme: 1/1000ms, was 10/1000ms`. */

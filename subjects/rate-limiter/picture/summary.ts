@@ -1,13 +1,13 @@
 import { counted } from '../../../src/domain/render/story.js';
 import { summaryOf as ofRedis } from '../../redis/picture/summary.js';
 import { statusWords } from '../../shared/processes/status.js';
-import type { LimiterNode, LimiterPicture } from '../picture.js';
+import type { LimiterNode, LimiterState } from '../picture.js';
 import { answering, changedLimits, changeWords, isCacheFull, isClockOff, statusOf } from './look-up.js';
 
 const MOST_LINES = 12;
 
 /** Summarises the limiter first, then the Redis behind it. */
-export function summaryOf(picture: LimiterPicture): readonly string[] {
+export function summaryOf(picture: LimiterState): readonly string[] {
   const { nodes, redis } = picture;
   const answer = answering(picture);
   const changes = changedLimits(picture) ?? [];
@@ -32,7 +32,7 @@ function silentWords({ name, status, witness }: LimiterNode): string {
 }
 
 /** Summarises the clients' recent call count, p95 latency, and failed or wrong decisions in one line. */
-export function clientsLine({ clients }: LimiterPicture): string | null {
+export function clientsLine({ clients }: LimiterState): string | null {
   if (!clients.known) return null;
   const { tenants, p95Ms } = clients.value;
   const sum = (count: 'calls' | 'failed' | 'over' | 'wronglyRefused') =>

@@ -13,11 +13,11 @@ import { statusWords } from '../../shared/processes/status.js';
 import { toldLog, toldStatus } from '../../shared/processes/told.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
 import { nodeNamed, statusOf } from '../picture/look-up.js';
-import type { LimiterPicture } from '../picture.js';
+import type { LimiterState } from '../picture.js';
 import { processOf } from '../processes.js';
 
-type LimiterFacts = Facts<LimiterPicture>;
-type LimiterSuspect = Suspect<LimiterPicture>;
+type LimiterFacts = Facts<LimiterState>;
+type LimiterSuspect = Suspect<LimiterState>;
 
 /** Lists the mutually exclusive reasons why a node may not be responding, most likely first. */
 export function nodeSuspects(node: Target): readonly LimiterSuspect[] {

@@ -3,14 +3,14 @@ import type { EvidenceId } from '../../../src/domain/ids.js';
 import type { Assessment, Cure, Facts, Suspect } from '../../../src/subject/protocol.js';
 import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
 import { answering, changedLimits, changeWords, isCacheFull, isClockOff } from '../picture/look-up.js';
-import type { LimiterPicture } from '../picture.js';
+import type { LimiterState } from '../picture.js';
 import { askLimits, askNode } from '../services.js';
 
-type LimiterFacts = Facts<LimiterPicture>;
-type LimiterSuspect = Suspect<LimiterPicture>;
+type LimiterFacts = Facts<LimiterState>;
+type LimiterSuspect = Suspect<LimiterState>;
 
 /** Lists the causes that can affect clients while all nodes and Redis are healthy. */
-export const serviceSuspects = (picture: LimiterPicture): readonly LimiterSuspect[] => [
+export const serviceSuspects = (picture: LimiterState): readonly LimiterSuspect[] => [
   limitsChanged,
   cacheBroken(picture),
   clockOff(picture),
@@ -43,7 +43,7 @@ const limitsChanged: LimiterSuspect = {
 };
 
 /** Checks whether a changed limit applies to an affected tenant, as its own limit, its group's limit or the default. */
-function isInTrouble({ clients }: LimiterPicture, changed: string): boolean {
+function isInTrouble({ clients }: LimiterState, changed: string): boolean {
   const tenants = clients.known ? clients.value.tenants : [];
   const hit = tenants.filter(({ over, wronglyRefused }) => over + wronglyRefused > 0);
   return hit.some(({ key }) => changed === key || changed === `${key.split(':', 1)[0]}:*` || changed === 'default');
@@ -53,7 +53,7 @@ function isInTrouble({ clients }: LimiterPicture, changed: string): boolean {
  * The candidate cause that caches are full. It looks like a shortage of nodes, but each added node would also query
  * Redis.
  */
-function cacheBroken(picture: LimiterPicture): LimiterSuspect {
+function cacheBroken(picture: LimiterState): LimiterSuspect {
   const looks = asked(picture);
   const full = answering(picture).filter(({ said }) => isCacheFull(said));
   return {
@@ -81,14 +81,14 @@ const emptyCaches = (nodes: readonly string[]): Cure => ({
 });
 
 /** Describes the share of calls that reach Redis, for example `Redis is asked about 97 of 100 calls`. */
-function loadWords(picture: LimiterPicture): string {
+function loadWords(picture: LimiterState): string {
   const all = answering(picture).map(({ said }) => said.lately);
   const calls = all.reduce((sum, { allowed, refused, failed }) => sum + allowed + refused + failed, 0);
   const redisCalls = all.reduce((sum, lately) => sum + lately.redisCalls, 0);
   return `Redis is asked about ${Math.min(100, Math.round((100 * redisCalls) / Math.max(1, calls)))} of 100 calls`;
 }
 
-function clockOff(picture: LimiterPicture): LimiterSuspect {
+function clockOff(picture: LimiterState): LimiterSuspect {
   const looks = asked(picture);
   const off = answering(picture).find(({ said }) => isClockOff(said));
   return {
@@ -108,7 +108,7 @@ function clockOff(picture: LimiterPicture): LimiterSuspect {
 }
 
 /** The obvious explanation for a slow service. It is considered only if nothing else is delaying the nodes. */
-function tooFewNodes(picture: LimiterPicture): LimiterSuspect {
+function tooFewNodes(picture: LimiterState): LimiterSuspect {
   const looks = asked(picture);
   return {
     cause: { class: 'too-few-nodes', target: WHOLE },
@@ -124,11 +124,11 @@ function tooFewNodes(picture: LimiterPicture): LimiterSuspect {
   };
 }
 
-function isServedInTime({ clients }: LimiterPicture): boolean {
+function isServedInTime({ clients }: LimiterState): boolean {
   return clients.known && clients.value.tenants.every(({ failed }) => failed === 0);
 }
 
-const asked = (picture: LimiterPicture): readonly Call[] => answering(picture).map(({ name }) => askNode(name));
+const asked = (picture: LimiterState): readonly Call[] => answering(picture).map(({ name }) => askNode(name));
 
 /** Returns the evidence ID of a successful query, or `null` if it did not succeed. */
 function cited(facts: LimiterFacts, call: Call): EvidenceId | null {

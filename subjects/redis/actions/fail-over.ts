@@ -5,13 +5,13 @@ import { allOf, no, yes } from '../../shared/verdicts/judged.js';
 import { redisCall } from '../commands.js';
 import { bestReplica, failoverOf } from '../picture/failover.js';
 import { doesAnswer, primariesOf, serverNamed } from '../picture/look-up.js';
-import type { RedisPicture } from '../picture.js';
+import type { RedisState } from '../picture.js';
 
 /**
  * Forces a failover when the primary is down and the Sentinels have not failed over in time. The target is the lost
  * primary.
  */
-export const failOver: Action<RedisPicture> = {
+export const failOver: Action<RedisState> = {
   name: 'fail-over',
   describe: (target) => `let a replica take over from ${target}`,
   cures: ['primary-lost'],
@@ -27,23 +27,23 @@ export const failOver: Action<RedisPicture> = {
   capacity: 'always',
 };
 
-const setOf = (picture: RedisPicture, target: Target): Target => serverNamed(picture, target)?.set ?? target;
+const setOf = (picture: RedisState, target: Target): Target => serverNamed(picture, target)?.set ?? target;
 
-function isOverdue(picture: RedisPicture, target: Target): Judged {
+function isOverdue(picture: RedisState, target: Target): Judged {
   const failover = failoverOf(picture, setOf(picture, target));
   if (failover.kind === 'none') return no('a server takes writes');
   return failover.kind === 'overdue' ? yes(`nobody took over: ${failover.why}`) : no(failover.why);
 }
 
-function hasReplica(picture: RedisPicture, target: Target): Judged {
+function hasReplica(picture: RedisState, target: Target): Judged {
   const replica = bestReplica(picture, setOf(picture, target));
   return replica ? yes(`${replica.name} holds the data`) : no('no replica could take over');
 }
 
-const hasSentinel = (picture: RedisPicture, target: Target): Judged =>
+const hasSentinel = (picture: RedisState, target: Target): Judged =>
   callOf(picture, target) ? yes('a Sentinel answers') : no('no Sentinel answers that watches it');
 
-function callOf(picture: RedisPicture, target: Target): HttpCall | null {
+function callOf(picture: RedisState, target: Target): HttpCall | null {
   const set = setOf(picture, target);
   for (const sentinel of picture.sentinels) {
     const watched = sentinel.watched.known && sentinel.watched.value.find((one) => one.set === set);

@@ -4,14 +4,14 @@ import { relapseWords } from '../../shared/processes/relapse.js';
 import { allOf, no, yes } from '../../shared/verdicts/judged.js';
 import { serverNamed, witnessOf } from '../picture/look-up.js';
 import { whyNotStart } from '../picture/persistence.js';
-import type { RedisPicture } from '../picture.js';
+import type { RedisState } from '../picture.js';
 import { processOf } from '../processes.js';
 import { processRuns, witnessed } from './witnessed.js';
 
 const RESTORATIVE = { kind: 'none', why: 'restorative: it takes nothing away' } as const;
 
 /** Starts a server or a Sentinel. */
-export const startServer: Action<RedisPicture> = {
+export const startServer: Action<RedisState> = {
   name: 'start-server',
   describe: (target) => `start ${target}`,
   cures: ['process-dead'],
@@ -27,7 +27,7 @@ export const startServer: Action<RedisPicture> = {
   timeoutMs: 30_000,
 };
 
-function costsNoData(picture: RedisPicture, target: Target): Judged {
+function costsNoData(picture: RedisState, target: Target): Judged {
   const server = serverNamed(picture, target);
   const why = server && whyNotStart(picture, server);
   return why ? no(why) : yes(`nobody loses data when ${target} starts`);
@@ -37,14 +37,14 @@ function costsNoData(picture: RedisPicture, target: Target): Judged {
  * Requires approval if the process exited soon after its last start, because it is likely to do so again until a person
  * fixes the cause.
  */
-function endedAgain(picture: RedisPicture, target: Target, runs: number): string | null {
+function endedAgain(picture: RedisState, target: Target, runs: number): string | null {
   const witness = witnessOf(picture, target);
   const words = witness.known ? relapseWords(witness.value, Math.max(witness.value.starts ?? 1, 1 + runs)) : null;
   return words && `${target} was ${words}: a further start needs a person`;
 }
 
 /** Resumes a process that its host reports as paused. A process that is starved of resources cannot be resumed. */
-export const resumeProcess: Action<RedisPicture> = {
+export const resumeProcess: Action<RedisState> = {
   name: 'resume-process',
   describe: (target) => `let the process of ${target} go on`,
   cures: ['process-frozen'],

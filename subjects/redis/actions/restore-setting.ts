@@ -5,10 +5,10 @@ import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { redisCall } from '../commands.js';
 import { changeOf, serverIn, settingIn } from '../picture/changes.js';
 import { serverNamed } from '../picture/look-up.js';
-import type { RedisPicture } from '../picture.js';
+import type { RedisState } from '../picture.js';
 
 /** Reverts a changed setting to its previous value. The target looks like `redis-1 maxmemory`. */
-export const restoreSetting: Action<RedisPicture> = {
+export const restoreSetting: Action<RedisState> = {
   name: 'restore-setting',
   describe: (target) => `set ${settingIn(target)} of ${serverIn(target)} to what it was`,
   cures: ['setting-changed'],
@@ -24,7 +24,7 @@ export const restoreSetting: Action<RedisPicture> = {
 
 const setTo = (target: Target, value: string) => redisCall(serverIn(target), 'CONFIG', 'SET', settingIn(target), value);
 
-export function isChanged(picture: RedisPicture, target: Target): Judged {
+export function isChanged(picture: RedisState, target: Target): Judged {
   const settings = serverNamed(picture, serverIn(target))?.settings;
   if (!settings?.known) return unknown(`${target} is not known: ${settings?.reason ?? 'there is no such server'}`);
   const change = changeOf(picture, target);

@@ -5,9 +5,9 @@ import { broken, checkEach, type Finding, HOLDS, UNKNOWN, unknownWithout } from 
 import { lastInfo, limitsOf, primariesOf, serversOf } from '../picture/look-up.js';
 import { refusalOf } from '../picture/refusals.js';
 import { bytesWords } from '../picture/words.js';
-import type { RedisPicture, Server } from '../picture.js';
+import type { RedisState, Server } from '../picture.js';
 
-type RedisInvariant = Invariant<RedisPicture>;
+type RedisInvariant = Invariant<RedisState>;
 
 /**
  * Checks that each replica is following its primary. If there is no primary, that is reported as the problem instead of
@@ -20,7 +20,7 @@ export const replicates: RedisInvariant = {
   check: (picture) => checkEach('replicates', picture.servers, (server) => replicaFinding(picture, server)),
 };
 
-function replicaFinding(picture: RedisPicture, { name, set, info }: Server): Finding {
+function replicaFinding(picture: RedisState, { name, set, info }: Server): Finding {
   if (!info.known) return unknownWithout(info);
   const link = info.value.primary;
   if (!link) return HOLDS;
@@ -57,7 +57,7 @@ export const syncsOnce: RedisInvariant = {
     ),
 };
 
-function lostReplica(picture: RedisPicture, { set }: Server): Target | null {
+function lostReplica(picture: RedisState, { set }: Server): Target | null {
   const [lost, another] = serversOf(picture, set).filter(
     ({ info }) => info.known && info.value.primary?.isUp === false,
   );

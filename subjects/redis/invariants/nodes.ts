@@ -3,9 +3,9 @@ import type { Invariant } from '../../../src/subject/protocol.js';
 import { broken, checkEach, type Finding, HOLDS, LATE, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
 import { failoverOf } from '../picture/failover.js';
 import { isSilent, lastInfo, limitsOf, serversOf, setsIn } from '../picture/look-up.js';
-import type { RedisPicture, Sentinel, Server } from '../picture.js';
+import type { RedisState, Sentinel, Server } from '../picture.js';
 
-type RedisInvariant = Invariant<RedisPicture>;
+type RedisInvariant = Invariant<RedisState>;
 
 export const answers: RedisInvariant = {
   name: 'answers',
@@ -41,10 +41,10 @@ export const hasPrimary: RedisInvariant = {
 };
 
 /** Returns the former primary that is no longer responding, if any. */
-const lostPrimaryOf = (picture: RedisPicture, set: Target): Target | null =>
+const lostPrimaryOf = (picture: RedisState, set: Target): Target | null =>
   serversOf(picture, set).find((server) => isSilent(server) && lastInfo(server)?.role === 'primary')?.name ?? null;
 
-function primaryFinding(picture: RedisPicture, set: Target): Finding {
+function primaryFinding(picture: RedisState, set: Target): Finding {
   const failover = failoverOf(picture, set);
   if (failover.kind === 'none') return HOLDS;
   const [first, ...others] = serversOf(picture, set);

@@ -3,10 +3,10 @@ import type { Invariant } from '../../../src/subject/protocol.js';
 import { broken, checkOf, type Finding, HOLDS, UNKNOWN } from '../../shared/verdicts/check.js';
 import { failoverOf } from '../picture/failover.js';
 import { ageIn, limitsOf, primariesOf } from '../picture/look-up.js';
-import type { ClusterState, RedisPicture, Server } from '../picture.js';
+import type { ClusterState, RedisState, Server } from '../picture.js';
 
 /** Checks slot coverage in a Redis Cluster. Keys in a slot without an owner cannot be read or written. */
-export const slotsCovered: Invariant<RedisPicture> = {
+export const slotsCovered: Invariant<RedisState> = {
   name: 'slots-covered',
   title: 'each slot of a cluster has an owner',
   use: 'files',
@@ -21,12 +21,12 @@ export const slotsCovered: Invariant<RedisPicture> = {
 };
 
 /** Returns the failed server that owns slots, which becomes the violation's target. */
-function lostOwner({ servers }: RedisPicture, { nodes }: ClusterState): Target | null {
+function lostOwner({ servers }: RedisState, { nodes }: ClusterState): Target | null {
   const lost = nodes.find(({ isFailing, slots }) => isFailing && slots > 0);
   return servers.find(({ address }) => address === lost?.address)?.name ?? null;
 }
 
-function slotsFinding(picture: RedisPicture, cluster: ClusterState): Finding {
+function slotsFinding(picture: RedisState, cluster: ClusterState): Finding {
   const { uncoveredSlots, isOk } = cluster;
   if (uncoveredSlots === 0 && isOk) return HOLDS;
   const lost = picture.servers.find(({ name }) => name === lostOwner(picture, cluster));
@@ -36,7 +36,7 @@ function slotsFinding(picture: RedisPicture, cluster: ClusterState): Finding {
 }
 
 /** The other nodes of a cluster learn of a promotion by gossip, so their slot maps lag behind it. */
-function wasJustReplaced(picture: RedisPicture, { set, reach }: Server): boolean {
+function wasJustReplaced(picture: RedisState, { set, reach }: Server): boolean {
   if (!reach.known || reach.value.kind !== 'silent') return false;
   return primariesOf(picture, set).length > 0 && ageIn(picture, reach.value.since) < limitsOf(picture).failoverMs;
 }

@@ -2,7 +2,7 @@ import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { Instant, Target } from '../../../src/domain/ids.js';
 import { gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { StatusOf } from '../../shared/processes/look.js';
-import type { Reach, RedisPicture, Sentinel, Server } from '../picture.js';
+import type { Reach, RedisState, Sentinel, Server } from '../picture.js';
 import type { NodeLook } from './node.js';
 import type { Copy } from './sets.js';
 
@@ -75,7 +75,7 @@ export interface Composed extends Found {
   readonly statusOf: StatusOf;
 }
 
-export function compose(found: Composed): Pick<RedisPicture, 'servers' | 'sentinels' | 'cluster'> {
+export function compose(found: Composed): Pick<RedisState, 'servers' | 'sentinels' | 'cluster'> {
   const clusters = found.nodes.flatMap(({ cluster }) => cluster ?? []);
   return {
     servers: found.nodes.filter(({ kind }) => kind === 'server').map((node) => serverOf(node, found)),

@@ -1,12 +1,12 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { HttpAnswer } from '../../../src/subject/protocol.js';
 import { wordsIn } from '../commands.js';
-import type { RedisPicture } from '../picture.js';
+import type { RedisState } from '../picture.js';
 import type { Connection } from './connection.js';
 
 export interface DoorOptions {
   /** Returns the latest cluster state, or `null` if there is none yet. */
-  readonly picture: () => RedisPicture | null;
+  readonly picture: () => RedisState | null;
   readonly connectionAt: (address: string) => Connection | undefined;
 }
 

@@ -4,7 +4,7 @@ import { busyWords, isTooSlowFor, type SlowdownWatch, startSlowdownWatch } from 
 import type { SubjectEyes, Tier } from '../../../src/subject/protocol.js';
 import type { StatusOf } from '../../shared/processes/look.js';
 import type { Service } from '../../shared/processes/manager.js';
-import type { RedisPicture } from '../picture.js';
+import type { RedisState } from '../picture.js';
 import { PROFILES } from '../profiles.js';
 import { compose, copiesIn, type Named, nodesIn } from './compose.js';
 import { connectionTo, type RedisAccess } from './connection.js';
@@ -38,7 +38,7 @@ export interface RedisEyesOptions {
 /**
  * Creates a Redis observer. It remembers counters, settings and known nodes, so it should live as long as the process.
  */
-export function createRedisEyes(options: RedisEyesOptions): SubjectEyes<RedisPicture> {
+export function createRedisEyes(options: RedisEyesOptions): SubjectEyes<RedisState> {
   const { addresses: given, access = () => [{}], nameOf = (address: string) => address } = options;
   const { profile, clock, askHosts, unitsOf, kept = [], slowdown = startSlowdownWatch() } = options;
   const { requestMs, sampleMs } = PROFILES[profile].watch;
@@ -53,7 +53,7 @@ export function createRedisEyes(options: RedisEyesOptions): SubjectEyes<RedisPic
   });
   const setsOf = createSets();
   const remember = createMemory(options.keep);
-  let last: RedisPicture | null = null;
+  let last: RedisState | null = null;
 
   return {
     async observe(tier, signal) {

@@ -4,7 +4,7 @@ import { connectionTo, type RedisAccess } from '../observe/connection.js';
 import { readAccess } from '../open/access.js';
 import { lastInfo, setsIn, watchedAs } from '../picture/look-up.js';
 import { returnOf } from '../picture/persistence.js';
-import type { RedisPicture, Server } from '../picture.js';
+import type { RedisState, Server } from '../picture.js';
 import { PROFILES } from '../profiles.js';
 import type { RedisSettings } from '../settings.js';
 import { lookAt, sizeWords } from './look-at.js';
@@ -33,7 +33,7 @@ export async function examine(settings: RedisSettings, deps: MeetDeps): Promise<
   ];
 }
 
-function serversFinding(name: string, picture: RedisPicture): Finding {
+function serversFinding(name: string, picture: RedisState): Finding {
   const silent = [...picture.servers, ...picture.sentinels].flatMap(({ name: node, reach }) => {
     if (!reach.known) return [`${node}: ${reach.reason}`];
     return reach.value.kind === 'answers' ? [] : [`${node}: ${reach.value.why}`];
@@ -42,7 +42,7 @@ function serversFinding(name: string, picture: RedisPicture): Finding {
   return silent.length === 0 ? ok(`${name} servers`, words) : unreachable(`${name} servers`, words);
 }
 
-function versionsFinding(name: string, { servers }: RedisPicture): Finding {
+function versionsFinding(name: string, { servers }: RedisState): Finding {
   const infos = servers.flatMap((server) => lastInfo(server) ?? []);
   const versions = [...new Set(infos.map(({ software, version }) => `${software} ${version}`))].join(', ');
   const isKnown = infos.every(({ software, version }) => KNOWN[software]?.test(version));
@@ -55,7 +55,7 @@ function versionsFinding(name: string, { servers }: RedisPicture): Finding {
  */
 async function askedFindings(
   name: string,
-  { servers, sentinels }: RedisPicture,
+  { servers, sentinels }: RedisState,
   access: readonly RedisAccess[],
 ): Promise<readonly Finding[]> {
   const found = servers.filter(({ info }) => info.known);
@@ -77,7 +77,7 @@ async function askedFindings(
  * Warns about primaries without persistence. If a service manager restarts one immediately, it comes back empty and its
  * replicas discard their data.
  */
-function dataFindings(name: string, picture: RedisPicture): readonly Finding[] {
+function dataFindings(name: string, picture: RedisState): readonly Finding[] {
   const isRisk = (server: Server) => lastInfo(server)?.role === 'primary' && returnOf(server) === 'nothing';
   return setsIn(picture).flatMap((set) => {
     const primary = picture.servers.find((server) => server.set === set && isRisk(server));

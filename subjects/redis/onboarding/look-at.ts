@@ -6,7 +6,7 @@ import { createRedisEyes } from '../observe/eyes.js';
 import { readAccess } from '../open/access.js';
 import { namesBy } from '../open/names.js';
 import { lastInfo, setsIn } from '../picture/look-up.js';
-import type { RedisPicture } from '../picture.js';
+import type { RedisState } from '../picture.js';
 import type { RedisSettings } from '../settings.js';
 
 /**
@@ -17,7 +17,7 @@ import type { RedisSettings } from '../settings.js';
 export async function lookAt(
   { redis, hosts }: Pick<RedisSettings, 'redis' | 'hosts'>,
   { env, now }: MeetDeps,
-): Promise<Reading<RedisPicture>> {
+): Promise<Reading<RedisState>> {
   const access = await readAccess(redis, env);
   const silent = gap('nobody asked the hosts', { at: instant(now()), source: 'hosts' });
   const eyes = createRedisEyes({
@@ -33,7 +33,7 @@ export async function lookAt(
   }
 }
 
-const whyNot = ({ servers, sentinels }: RedisPicture): string =>
+const whyNot = ({ servers, sentinels }: RedisState): string =>
   [...servers, ...sentinels]
     .map(({ name, reach }) => {
       if (!reach.known) return reach.reason;
@@ -42,7 +42,7 @@ const whyNot = ({ servers, sentinels }: RedisPicture): string =>
     .join('; ');
 
 /** Describes a deployment, for example `redis 7.4.7, 2 servers, 3 Sentinels`. */
-export function sizeWords(picture: RedisPicture): string {
+export function sizeWords(picture: RedisState): string {
   const { servers, sentinels, cluster } = picture;
   const versions = servers
     .flatMap((server) => lastInfo(server) ?? [])

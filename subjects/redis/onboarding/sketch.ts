@@ -3,7 +3,7 @@ import { counted } from '../../../src/domain/render/story.js';
 import { addressOf } from '../../../src/subject/address.js';
 import type { HostSketch, Sketch } from '../../../src/subject/onboarding.js';
 import { lastInfo } from '../picture/look-up.js';
-import type { RedisPicture } from '../picture.js';
+import type { RedisState } from '../picture.js';
 
 /**
  * Drafts the medic.yaml entry for a Redis.
@@ -11,7 +11,7 @@ import type { RedisPicture } from '../picture.js';
  * @param given - The settings from the command line, which are known to work.
  */
 export function sketchOf(
-  picture: RedisPicture,
+  picture: RedisState,
   given: { readonly endpoints: readonly string[] } & Record<string, unknown>,
 ): Sketch {
   const { servers, sentinels } = picture;
@@ -44,7 +44,7 @@ const linesOf = (settings: object): readonly string[] =>
     .map((line) => `  ${line}`);
 
 /** Drafts the host entries, using Debian's unit names. */
-function hostsOf({ servers, sentinels }: RedisPicture): HostSketch[] {
+function hostsOf({ servers, sentinels }: RedisState): HostSketch[] {
   const units = [
     ...servers.map((server) => ({
       ...addressOf(server.address),

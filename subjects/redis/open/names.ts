@@ -2,7 +2,7 @@ import type { Target } from '../../../src/domain/ids.js';
 import { addressOf, addressText } from '../../../src/subject/address.js';
 import type { HostSettings } from '../../../src/subject/settings.js';
 import type { Kept } from '../observe/node.js';
-import type { RedisPicture } from '../picture.js';
+import type { RedisState } from '../picture.js';
 
 /** Names a node after its host in medic.yaml, such as `cache-1:6379`, or otherwise by its address. */
 export const namesBy =
@@ -17,14 +17,14 @@ export const namesBy =
 export const keptIn = (memory: unknown): readonly Kept[] => (Array.isArray(memory) ? (memory as Kept[]) : []);
 
 /** Lists the addresses of the servers and Sentinels. */
-export const addressesIn = ({ servers, sentinels }: RedisPicture): readonly string[] =>
+export const addressesIn = ({ servers, sentinels }: RedisState): readonly string[] =>
   [...servers, ...sentinels].map(({ address }) => address);
 
 export const endpointsOf = (addresses: readonly string[]): Readonly<Record<string, string>> =>
   Object.fromEntries(addresses.map((address) => [address, 'redis']));
 
 /** Finds a node by its address, or by its host if that host has only one node. */
-export function nodeAt({ servers, sentinels }: RedisPicture, address: string): Target | null {
+export function nodeAt({ servers, sentinels }: RedisState, address: string): Target | null {
   const all = [...servers, ...sentinels];
   const exact = all.find((node) => node.address === address || node.name === address);
   const there = all.filter((node) => addressOf(node.address).host === addressOf(address).host);

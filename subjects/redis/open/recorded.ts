@@ -1,11 +1,11 @@
 import type { OpenSubject } from '../../../src/subject/type.js';
 import { fleetRedis } from '../fleet.js';
-import type { RedisPicture } from '../picture.js';
+import type { RedisState } from '../picture.js';
 import { REDIS } from '../subject.js';
 import { addressesIn, endpointsOf } from './names.js';
 
 /** Opens a Redis subject backed by a single recorded cluster state. */
-export function openRecorded(picture: RedisPicture): OpenSubject<RedisPicture> {
+export function openRecorded(picture: RedisState): OpenSubject<RedisState> {
   const { units } = picture;
   const silent = { status: null, body: '', failure: 'nothing is asked in a what-if', node: null };
   return {

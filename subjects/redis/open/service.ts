@@ -4,7 +4,7 @@ import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
 import { lookAtProcesses } from '../../shared/processes/look.js';
 import { fleetRedis } from '../fleet.js';
 import { createRedisEyes } from '../observe/eyes.js';
-import type { RedisPicture } from '../picture.js';
+import type { RedisState } from '../picture.js';
 import { servicesManager } from '../processes.js';
 import type { RedisSettings } from '../settings.js';
 import { readAccess } from './access.js';
@@ -18,13 +18,13 @@ const LOGIN_MS = 8_000;
  * Opens a Redis that Medic did not create. It is observed through Redis commands, and on any hosts to which medic.yaml
  * gives access.
  */
-export async function openRedis(settings: RedisSettings, deps: OpenDeps): Promise<OpenSubject<RedisPicture>> {
+export async function openRedis(settings: RedisSettings, deps: OpenDeps): Promise<OpenSubject<RedisState>> {
   const { name, redis, hosts: known } = settings;
   const { hosts, now, memory, profile, warn, env } = deps;
   const access = renewed({ first: [{}], read: () => readAccess(redis, env), warn, clock: now });
   await access.refresh();
   const hostless = `${NOT_AVAILABLE}Medic has no access to ${hosts.size === 0 ? 'the hosts' : 'this host'} of ${name}`;
-  let last: RedisPicture | null = null;
+  let last: RedisState | null = null;
   const eyes = createRedisEyes({
     ...{ addresses: redis.endpoints, access: access.current, nameOf: namesBy(known), profile, clock: now },
     kept: keptIn(await memory.read()),

@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { RedisPicture, Server, SettingChange, SettingName } from '../picture.js';
+import type { RedisState, Server, SettingChange, SettingName } from '../picture.js';
 
 /** Builds the target for a setting, such as `redis-1 maxmemory`. */
 export const settingTarget = ({ name }: Pick<Server, 'name'>, setting: SettingName): Target => `${name} ${setting}`;
@@ -7,6 +7,6 @@ export const serverIn = (target: Target): Target => target.split(' ', 1)[0] ?? '
 export const settingIn = (target: Target): string => target.slice(serverIn(target).length + 1);
 
 /** Returns the change to a setting, or `null` if it still has the value that Medic first saw. */
-export const changeOf = ({ servers }: RedisPicture, target: Target): SettingChange | null =>
+export const changeOf = ({ servers }: RedisState, target: Target): SettingChange | null =>
   servers.find(({ name }) => name === serverIn(target))?.changes.find((change) => change.name === settingIn(target)) ??
   null;

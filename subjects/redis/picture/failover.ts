@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { RedisPicture, Server } from '../picture.js';
+import type { RedisState, Server } from '../picture.js';
 import { ageIn, lastInfo, limitsOf, primariesOf, serversOf, watchedAs } from './look-up.js';
 
 /** The failover status of a replica set. */
@@ -17,7 +17,7 @@ export type Failover =
  * Returns a set's failover status. Medic waits for a Sentinel or Redis Cluster failover, because acting in the meantime
  * would interfere with it.
  */
-export function failoverOf(picture: RedisPicture, set: Target): Failover {
+export function failoverOf(picture: RedisState, set: Target): Failover {
   if (primariesOf(picture, set).length > 0) return { kind: 'none' };
   const servers = serversOf(picture, set);
   if (servers.length === 1) return { kind: 'by-hand', why: 'it has no replica that could take over' };
@@ -35,14 +35,14 @@ export function failoverOf(picture: RedisPicture, set: Target): Failover {
   return { kind: 'by-hand', why: 'no Sentinel that Medic knows watches it' };
 }
 
-const silenceOf = (picture: RedisPicture, { reach }: Server): number =>
+const silenceOf = (picture: RedisState, { reach }: Server): number =>
   reach.known && reach.value.kind === 'silent' ? ageIn(picture, reach.value.since) : 0;
 
 /**
  * Returns the usable replica with the highest replication offset, which is the most likely to have all of its primary's
  * data.
  */
-export function bestReplica(picture: RedisPicture, set: Target): Server | null {
+export function bestReplica(picture: RedisState, set: Target): Server | null {
   const able = serversOf(picture, set).filter(
     ({ info }) =>
       info.known && info.value.role === 'replica' && !info.value.isLoading && !info.value.primary?.isSyncing,

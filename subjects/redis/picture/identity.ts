@@ -1,6 +1,6 @@
 import type { BasisFact } from '../../../src/domain/approval/proposal.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { RedisPicture } from '../picture.js';
+import type { RedisState } from '../picture.js';
 import { changeOf, serverIn } from './changes.js';
 import { lastInfo, serverNamed, witnessOf } from './look-up.js';
 
@@ -8,7 +8,7 @@ import { lastInfo, serverNamed, witnessOf } from './look-up.js';
  * Identifies a server by its role and its process. The process is identified by the host's status, or otherwise by the
  * server's run ID.
  */
-export function identityOf(picture: RedisPicture, target: Target): readonly BasisFact[] {
+export function identityOf(picture: RedisState, target: Target): readonly BasisFact[] {
   const name = serverIn(target);
   const server = serverNamed(picture, name);
   const info = server && lastInfo(server);

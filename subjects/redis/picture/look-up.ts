@@ -1,23 +1,23 @@
 import type { Instant, Target } from '../../../src/domain/ids.js';
 import { type Gap, gap, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { ProcessStatus } from '../../shared/processes/status.js';
-import type { Reach, RedisPicture, Sentinel, Server, ServerInfo, Watched } from '../picture.js';
+import type { Reach, RedisState, Sentinel, Server, ServerInfo, Watched } from '../picture.js';
 import { PROFILES, type RedisLimits } from '../profiles.js';
 
-export const limitsOf = ({ profile }: RedisPicture): RedisLimits => PROFILES[profile].limits;
+export const limitsOf = ({ profile }: RedisState): RedisLimits => PROFILES[profile].limits;
 
-export const serverNamed = ({ servers }: RedisPicture, name: Target): Server | null =>
+export const serverNamed = ({ servers }: RedisState, name: Target): Server | null =>
   servers.find((server) => server.name === name) ?? null;
 
 /** Finds a server or Sentinel by name. */
-export const nodeNamed = ({ servers, sentinels }: RedisPicture, name: Target): Server | Sentinel | null =>
+export const nodeNamed = ({ servers, sentinels }: RedisState, name: Target): Server | Sentinel | null =>
   [...servers, ...sentinels].find((node) => node.name === name) ?? null;
 
 /** Returns the process status of a server or Sentinel, as reported by its host. */
-export const witnessOf = (picture: RedisPicture, name: Target): Reading<ProcessStatus> =>
-  nodeNamed(picture, name)?.witness ?? notInPicture(picture, name);
+export const witnessOf = (picture: RedisState, name: Target): Reading<ProcessStatus> =>
+  nodeNamed(picture, name)?.witness ?? buildUnknownNodeGap(picture, name);
 
-const notInPicture = ({ at }: RedisPicture, name: Target): Gap =>
+const buildUnknownNodeGap = ({ at }: RedisState, name: Target): Gap =>
   gap(`${name} is not in the cluster state`, { at, source: 'picture' });
 
 export const doesAnswer = ({ reach }: { readonly reach: Reading<Reach> }): boolean =>
@@ -31,18 +31,18 @@ export const isSilent = ({ reach }: { readonly reach: Reading<Reach> }): boolean
 export const lastInfo = ({ info, before }: Server): ServerInfo | null => (info.known ? info.value : before);
 
 /** Lists the distinct replica set names. */
-export const setsIn = ({ servers }: RedisPicture): readonly Target[] => [...new Set(servers.map(({ set }) => set))];
+export const setsIn = ({ servers }: RedisState): readonly Target[] => [...new Set(servers.map(({ set }) => set))];
 
-export const serversOf = ({ servers }: RedisPicture, set: Target): readonly Server[] =>
+export const serversOf = ({ servers }: RedisState, set: Target): readonly Server[] =>
   servers.filter((server) => server.set === set);
 
 /** Lists the servers of a set that are currently primaries. */
-export const primariesOf = (picture: RedisPicture, set: Target): readonly Server[] =>
+export const primariesOf = (picture: RedisState, set: Target): readonly Server[] =>
   serversOf(picture, set).filter(({ info }) => info.known && info.value.role === 'primary');
 
 /** Returns the Sentinels' views of a set. The list is empty if no Sentinel monitors it. */
-export const watchedAs = ({ sentinels }: RedisPicture, set: Target): readonly Watched[] =>
+export const watchedAs = ({ sentinels }: RedisState, set: Target): readonly Watched[] =>
   sentinels.flatMap(({ watched }) => (watched.known ? watched.value.filter((one) => one.set === set) : []));
 
 /** Returns the milliseconds from `then` to the time of the cluster state. */
-export const ageIn = ({ at }: RedisPicture, then: Instant): number => Date.parse(at) - Date.parse(then);
+export const ageIn = ({ at }: RedisState, then: Instant): number => Date.parse(at) - Date.parse(then);

@@ -1,4 +1,4 @@
-import type { RedisPicture, Server } from '../picture.js';
+import type { RedisState, Server } from '../picture.js';
 import { lastInfo, serversOf } from './look-up.js';
 
 /** The data that a server recovers when it restarts. */
@@ -29,7 +29,7 @@ const RETURNS: Readonly<Record<Return, string>> = {
  * Returns the reason a server must not be started, or `null` if starting it is safe. Its replicas would discard their
  * own data and copy whatever it comes back with.
  */
-export function whyNotStart(picture: RedisPicture, server: Server): string | null {
+export function whyNotStart(picture: RedisState, server: Server): string | null {
   if (lastInfo(server)?.role === 'replica' || returnOf(server) === 'all') return null;
   const others = serversOf(picture, server.set).filter(({ name }) => name !== server.name);
   if (others.some(({ info }) => info.known && info.value.role === 'primary')) return null;

@@ -1,15 +1,15 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { Verdict } from '../../../src/domain/monitor/reading.js';
-import type { Group, Member, QuorumPicture } from '../../../src/policy/quorum-picture.js';
+import type { Group, Member, QuorumState } from '../../../src/policy/quorum-picture.js';
 import { statusWords } from '../../shared/processes/status.js';
-import type { RedisPicture, Sentinel, Server } from '../picture.js';
+import type { RedisState, Sentinel, Server } from '../picture.js';
 import { doesAnswer, isSilent, lastInfo, serversOf, setsIn } from './look-up.js';
 
 /**
  * Builds the groups and members for the quorum check. Each replica set must keep one server. The Sentinels need a
  * majority to fail over, and so do the primaries of a cluster.
  */
-export function quorumPictureOf(picture: RedisPicture): QuorumPicture {
+export function buildQuorumState(picture: RedisState): QuorumState {
   const { at, servers, sentinels } = picture;
   return {
     observedAt: at,
@@ -27,7 +27,7 @@ export function quorumPictureOf(picture: RedisPicture): QuorumPicture {
 }
 
 /** Builds the group for a replica set. A replica that is in a full sync or has lost its link is not a reliable copy. */
-function copiesGroup(picture: RedisPicture, set: Target): Group {
+function copiesGroup(picture: RedisState, set: Target): Group {
   const servers = serversOf(picture, set);
   return {
     id: `copies of ${set}`,
@@ -45,7 +45,7 @@ function isBehind(server: Server): boolean {
 const majority = (id: string, voters: readonly Target[]): readonly Group[] =>
   voters.length === 0 ? [] : [{ id, voters, need: Math.floor(voters.length / 2) + 1, behind: [] }];
 
-function primariesOfCluster({ cluster, servers }: RedisPicture): readonly Target[] {
+function primariesOfCluster({ cluster, servers }: RedisState): readonly Target[] {
   if (!cluster?.known) return [];
   const owners = cluster.value.nodes.filter(({ role, slots }) => role === 'primary' && slots > 0);
   return owners.map(({ address }) => servers.find((server) => server.address === address)?.name ?? address);

@@ -1,9 +1,9 @@
 import type { MissingSource } from '../../../src/subject/protocol.js';
 import { missingOnNodes, missingSource } from '../../shared/verdicts/missing-sources.js';
-import type { RedisPicture } from '../picture.js';
+import type { RedisState } from '../picture.js';
 
 /** Lists the sources of a Redis that gave no data, the most important first. */
-export function listMissingRedisSources({ servers, sentinels, cluster }: RedisPicture): readonly MissingSource[] {
+export function listMissingRedisSources({ servers, sentinels, cluster }: RedisState): readonly MissingSource[] {
   const responding = servers.filter(({ info }) => info.known);
   return [
     ...missingOnNodes('INFO', servers, ({ info }) => info),

@@ -3,7 +3,7 @@ import type { Target } from '../../../src/domain/ids.js';
 import { counted } from '../../../src/domain/render/story.js';
 import { statusWords } from '../../shared/processes/status.js';
 import { ageWords } from '../../shared/verdicts/age.js';
-import type { RedisPicture, Sentinel, Server } from '../picture.js';
+import type { RedisState, Sentinel, Server } from '../picture.js';
 import { doesAnswer, isSilent, lastInfo, primariesOf, serversOf, setsIn, watchedAs } from './look-up.js';
 import { refusalOf } from './refusals.js';
 import { bytesWords } from './words.js';
@@ -11,7 +11,7 @@ import { bytesWords } from './words.js';
 const MOST_LINES = 12;
 
 /** Summarises the state in at most 12 lines: how many nodes respond, any problems, then each set's roles and data. */
-export function summaryOf(picture: RedisPicture): readonly string[] {
+export function summaryOf(picture: RedisState): readonly string[] {
   const { servers, sentinels } = picture;
   const amiss = [...servers, ...sentinels].filter((node) => !doesAnswer(node)).map(silentWords);
   const lines = [
@@ -30,7 +30,7 @@ export function summaryOf(picture: RedisPicture): readonly string[] {
 }
 
 /** Builds the first summary line, for example `2 of 3 servers answer, 3 of 3 Sentinels; redis 7.4.7`. */
-function headline({ servers, sentinels }: RedisPicture): string {
+function headline({ servers, sentinels }: RedisState): string {
   const unchecked = (nodes: readonly (Server | Sentinel)[]) => {
     const count = nodes.filter(({ reach }) => !reach.known).length;
     return count > 0 ? ` (${count} not checked)` : '';
@@ -50,7 +50,7 @@ function silentWords({ name, reach, witness }: Server | Sentinel): string {
   return reach.value.kind === 'answers' ? name : `${name} does not answer (${reach.value.why})${host}`;
 }
 
-function clusterWords({ cluster }: RedisPicture): readonly string[] {
+function clusterWords({ cluster }: RedisState): readonly string[] {
   if (cluster === null) return [];
   if (!cluster.known) return [`the cluster cannot be read: ${cluster.reason}`];
   const { isOk, uncoveredSlots } = cluster.value;
@@ -58,7 +58,7 @@ function clusterWords({ cluster }: RedisPicture): readonly string[] {
 }
 
 /** Describes a set's primary with its key count and memory, its replicas, and its Sentinel name. */
-function setWords(picture: RedisPicture, set: Target): string {
+function setWords(picture: RedisState, set: Target): string {
   const primaries = primariesOf(picture, set).map((server) => `${server.name} takes writes (${holdsWords(server)})`);
   const replicas = serversOf(picture, set).filter(({ info }) => info.known && info.value.role === 'replica');
   const [watched] = watchedAs(picture, set);

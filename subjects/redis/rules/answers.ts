@@ -4,10 +4,10 @@ import type { Facts } from '../../../src/subject/protocol.js';
 import type { NodeFacts } from '../../shared/processes/assess.js';
 import { toldLog, toldStatus } from '../../shared/processes/told.js';
 import { doesAnswer, nodeNamed } from '../picture/look-up.js';
-import type { RedisPicture } from '../picture.js';
+import type { RedisState } from '../picture.js';
 import { managerOf, processOf } from '../processes.js';
 
-export type RedisFacts = Facts<RedisPicture>;
+export type RedisFacts = Facts<RedisState>;
 
 /** Collects the host's process status and the result from Medic's client for one server or Sentinel. */
 export function factsOf(facts: RedisFacts, node: Target): NodeFacts {

@@ -8,15 +8,15 @@ import { changeOf, settingTarget } from '../picture/changes.js';
 import { lastInfo, primariesOf, serverNamed } from '../picture/look-up.js';
 import { refusalOf } from '../picture/refusals.js';
 import { bytesWords } from '../picture/words.js';
-import type { RedisPicture, Server, SettingName } from '../picture.js';
+import type { RedisState, Server, SettingName } from '../picture.js';
 import { processOf } from '../processes.js';
 import { citationOf, logOf, type RedisFacts } from './answers.js';
 import { putBack } from './cures.js';
 
-type RedisSuspect = Suspect<RedisPicture>;
+type RedisSuspect = Suspect<RedisState>;
 
 /** Lists the candidate causes for a server that rejects writes or evicts keys unintentionally. */
-export const writeSuspects = (name: Target, picture: RedisPicture): readonly RedisSuspect[] => [
+export const writeSuspects = (name: Target, picture: RedisState): readonly RedisSuspect[] => [
   ...changedSettings(name, picture, [
     'maxmemory',
     'maxmemory-policy',
@@ -46,7 +46,7 @@ const diskRefuses = (name: Target): RedisSuspect =>
   });
 
 /** Lists the candidate causes for a server that rejects new clients. */
-export const clientSuspects = (name: Target, picture: RedisPicture): readonly RedisSuspect[] => [
+export const clientSuspects = (name: Target, picture: RedisState): readonly RedisSuspect[] => [
   ...changedSettings(name, picture, ['maxclients']),
   ofServer({ cause: 'clients-full', target: name, section: 'clients' }, (server) => {
     const { connected = 0, max = null } = lastInfo(server)?.clients ?? {};
@@ -58,7 +58,7 @@ export const clientSuspects = (name: Target, picture: RedisPicture): readonly Re
  * Lists the candidate causes for a replica that is not replicating or keeps repeating full syncs. The sync counts and
  * the relevant settings come from its primary.
  */
-export function replicationSuspects(name: Target, picture: RedisPicture): readonly RedisSuspect[] {
+export function replicationSuspects(name: Target, picture: RedisState): readonly RedisSuspect[] {
   const primary = primariesOf(picture, serverNamed(picture, name)?.set ?? name)[0]?.name ?? name;
   const { log } = processOf(picture, name);
   const resyncs = ofServer({ cause: 'resync-loop', target: name, by: primary, section: 'stats' }, (server) => {
@@ -147,7 +147,7 @@ const hasChange = ({ picture }: RedisFacts, name: CauseName, target: Target): bo
 /** Returns a candidate cause for each of the given settings that was changed. */
 const changedSettings = (
   name: Target,
-  picture: RedisPicture,
+  picture: RedisState,
   settings: readonly SettingName[],
 ): readonly RedisSuspect[] =>
   (serverNamed(picture, name)?.changes ?? [])

@@ -10,15 +10,15 @@ import { redisCall } from '../commands.js';
 import { bestReplica, failoverOf } from '../picture/failover.js';
 import { nodeNamed, serverNamed, watchedAs } from '../picture/look-up.js';
 import { whyNotStart } from '../picture/persistence.js';
-import type { Reach, RedisPicture } from '../picture.js';
+import type { Reach, RedisState } from '../picture.js';
 import { processOf } from '../processes.js';
 import { citationOf, factsOf, logOf, type RedisFacts } from './answers.js';
 import { resume, start, takeOver } from './cures.js';
 
-type RedisSuspect = Suspect<RedisPicture>;
+type RedisSuspect = Suspect<RedisState>;
 
 /** Lists the mutually exclusive reasons why a server or Sentinel may not be responding, most likely first. */
-export function nodeSuspects(node: Target, picture: RedisPicture): readonly RedisSuspect[] {
+export function nodeSuspects(node: Target, picture: RedisState): readonly RedisSuspect[] {
   const { status, log } = processOf(picture, node);
   const suspect = (name: CauseName, claim: string, assess: RedisSuspect['assess']): RedisSuspect => ({
     ...{ cause: { class: name, target: node }, claim, looks: [status, redisCall(node, 'PING')] },
@@ -74,7 +74,7 @@ function inItsTurn({ picture }: RedisFacts, node: Target, assessed: Assessment):
   return why ? supported(0.7, `${assessed.because}; ${why}`, grounds) : assessed;
 }
 
-function primaryLost(node: Target, picture: RedisPicture): RedisSuspect {
+function primaryLost(node: Target, picture: RedisState): RedisSuspect {
   const set = serverNamed(picture, node)?.set ?? node;
   const sentinel = picture.sentinels.find(
     (one) => one.watched.known && one.watched.value.some((seen) => seen.set === set),

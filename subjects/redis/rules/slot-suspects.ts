@@ -3,15 +3,15 @@ import type { Suspect } from '../../../src/subject/protocol.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
 import { redisCall } from '../commands.js';
 import { doesAnswer, isSilent } from '../picture/look-up.js';
-import type { RedisPicture } from '../picture.js';
+import type { RedisState } from '../picture.js';
 import { citationOf } from './answers.js';
 import { nodeSuspects } from './node-suspects.js';
 
 /** Lists the candidate causes for slots without an owner. Usually their server and all its replicas are down. */
-export function slotSuspects(target: Target, picture: RedisPicture): readonly Suspect<RedisPicture>[] {
+export function slotSuspects(target: Target, picture: RedisState): readonly Suspect<RedisState>[] {
   const asked = picture.servers.find(doesAnswer)?.name ?? target;
   const ask = redisCall(asked, 'CLUSTER', 'INFO');
-  const lost: Suspect<RedisPicture> = {
+  const lost: Suspect<RedisState> = {
     cause: { class: 'slots-lost', target },
     claim: 'slots of the cluster have no owner, although nobody is gone',
     looks: [ask],

@@ -5,7 +5,7 @@ import { allOf, no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { storeNamed } from '../picture/look-up.js';
 import { pdOpinionOf } from '../picture/pd-opinion.js';
 import { isHeard } from '../picture/removal.js';
-import type { StoreState, TikvPicture } from '../picture.js';
+import type { StoreState, TikvState } from '../picture.js';
 import { changePd, idInPd } from '../services.js';
 import { processRuns } from './witnessed.js';
 
@@ -13,7 +13,7 @@ import { processRuns } from './witnessed.js';
  * Cancels the removal of a store. PD allows this until the last region has left and the store is a Tombstone. After
  * that PD responds with 410, and the store can only rejoin as a new store without its data.
  */
-export const cancelRemoval: Action<TikvPicture> = {
+export const cancelRemoval: Action<TikvState> = {
   name: 'cancel-removal',
   describe: (target) => `take the removal of ${target} back`,
   cures: ['store-offline'],
@@ -32,14 +32,14 @@ export const cancelRemoval: Action<TikvPicture> = {
   timeoutMs: 15_000,
 };
 
-const setState = (picture: TikvPicture, target: Target, state: 'Up' | 'Offline'): HttpCall =>
+const setState = (picture: TikvState, target: Target, state: 'Up' | 'Offline'): HttpCall =>
   changePd('POST', `/store/${idInPd(picture, target) ?? 'unknown'}/state?state=${state}`);
 
 /**
  * Checks that PD is receiving the store's heartbeats. A dead store's removal must continue, because that is what
  * restores its regions' replicas.
  */
-function isHeardOf(picture: TikvPicture, target: Target): Judged {
+function isHeardOf(picture: TikvState, target: Target): Judged {
   const store = storeNamed(picture, target);
   if (!store) return unknown(`${target} is no store`);
   const opinion = pdOpinionOf(picture, store);
@@ -53,7 +53,7 @@ function isHeardOf(picture: TikvPicture, target: Target): Judged {
  * Checks the store state that PD reports. A stale reading is acceptable, because a removal is a stored record and does
  * not depend on heartbeats.
  */
-function inState(picture: TikvPicture, target: Target, wanted: StoreState): Judged {
+function inState(picture: TikvState, target: Target, wanted: StoreState): Judged {
   const pd = storeNamed(picture, target)?.pd;
   if (!pd?.known) return unknown(`PD does not tell of ${target}: ${pd?.reason ?? 'it is no store'}`);
   if (pd.value === null) return no(`PD does not list ${target}`);

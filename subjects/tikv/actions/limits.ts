@@ -11,11 +11,11 @@ import {
   type StoreLimitName,
   storeLimitOf,
 } from '../picture/orders.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 import { changePd, idInPd } from '../services.js';
 
 /** Restores a PD limit that is 0 to its default. The target is the setting name, such as `leader-schedule-limit`. */
-export const restoreLimit: Action<TikvPicture> = {
+export const restoreLimit: Action<TikvState> = {
   name: 'restore-limit',
   describe: (target) => `set ${target} to ${isLimit(target) ? SHIPPED_LIMITS[target] : 'what PD ships with'} again`,
   cures: ['scheduling-stopped', 'foreign-scheduler'],
@@ -34,8 +34,8 @@ export const restoreLimit: Action<TikvPicture> = {
 export const restoreAddPeerLimit = restoreStoreLimit('add-peer');
 export const restoreRemovePeerLimit = restoreStoreLimit('remove-peer');
 
-function restoreStoreLimit(limit: StoreLimitName): Action<TikvPicture> {
-  const set = (picture: TikvPicture, target: Target, rate: number): HttpCall =>
+function restoreStoreLimit(limit: StoreLimitName): Action<TikvState> {
+  const set = (picture: TikvState, target: Target, rate: number): HttpCall =>
     changePd('POST', `/store/${idInPd(picture, target) ?? 'unknown'}/limit`, JSON.stringify({ type: limit, rate }));
   return {
     name: `restore-${limit}-limit`,
@@ -58,7 +58,7 @@ const isLimit = (name: string): name is LimitName => Object.hasOwn(SHIPPED_LIMIT
 const setLimit = (name: string, value: number): HttpCall =>
   changePd('POST', '/config/schedule', JSON.stringify({ [name]: value }));
 
-function limitHolds(picture: TikvPicture, target: Target, holds: (value: number) => boolean): Judged {
+function limitHolds(picture: TikvState, target: Target, holds: (value: number) => boolean): Judged {
   if (!isLimit(target)) return no(`${target} is no limit that Medic restores`);
   const value = limitOf(picture.vitals.scheduling, target);
   if (value === null) return unknown(`${target} is not known`);
@@ -70,7 +70,7 @@ interface OfStore {
   readonly limit: StoreLimitName;
 }
 
-function storeLimitHolds(picture: TikvPicture, { target, limit }: OfStore, holds: (rate: number) => boolean): Judged {
+function storeLimitHolds(picture: TikvState, { target, limit }: OfStore, holds: (rate: number) => boolean): Judged {
   const rate = storeLimitOf(picture, target, limit);
   if (rate === null) return unknown(`the ${limit} limit of ${target} is not known`);
   const words = `the ${limit} limit of ${target} is ${rate} a minute`;

@@ -4,11 +4,11 @@ import type { Action, Judged } from '../../../src/subject/protocol.js';
 import { asideOf, moveOf } from '../../shared/host-diagnostics/volume.js';
 import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { hostStateOf, straysOf } from '../picture/volumes.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 import { asRoot, nodeIn, thingIn } from './on-host.js';
 
 /** Moves away a non-data file that is filling a node's disk. The target is the node name followed by the path. */
-export const moveFileAside: Action<TikvPicture> = {
+export const moveFileAside: Action<TikvState> = {
   name: 'move-file-aside',
   describe: (target) => `move ${thingIn(target)} off the disk of ${nodeIn(target)}`,
   cures: ['disk-full'],
@@ -23,7 +23,7 @@ export const moveFileAside: Action<TikvPicture> = {
   timeoutMs: 300_000,
 };
 
-function isInTheWay(picture: TikvPicture, target: Target): Judged {
+function isInTheWay(picture: TikvState, target: Target): Judged {
   if (hostStateOf(picture, nodeIn(target)) === null) return unknown(`the disks of ${nodeIn(target)} are not known`);
   const found = straysOf(picture, nodeIn(target)).some(({ path }) => path === thingIn(target));
   return found

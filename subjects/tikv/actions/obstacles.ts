@@ -3,7 +3,7 @@ import { opposite } from '../../../src/domain/monitor/reading.js';
 import type { Action, Judged } from '../../../src/subject/protocol.js';
 import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { checkObstacles, type Obstacle, type ObstacleKind } from '../picture/obstacles.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 import { asRoot, nodeIn, thingIn } from './on-host.js';
 
 /** Builds the target for a host fault, such as `tikv-1 INPUT -s 10.0.1.4/32 -j DROP`. */
@@ -18,10 +18,10 @@ export const deleteFilterRule = takeAway('delete-filter-rule', 'packet-filter', 
 /** Deletes one qdisc that slows a host's outgoing traffic. Linux falls back to its default qdisc. */
 export const deleteQueue = takeAway('delete-queue', 'slow-queue', 'queue');
 
-function takeAway(name: string, kind: ObstacleKind, what: string): Action<TikvPicture> {
-  const find = (picture: TikvPicture, target: Target): Obstacle | undefined =>
+function takeAway(name: string, kind: ObstacleKind, what: string): Action<TikvState> {
+  const find = (picture: TikvState, target: Target): Obstacle | undefined =>
     checkObstacles(picture, nodeIn(target), kind).obstacles.find((one) => targetOf(one) === target);
-  const isHarmful = (picture: TikvPicture, target: Target): Judged => {
+  const isHarmful = (picture: TikvState, target: Target): Judged => {
     const found = find(picture, target);
     if (found) return yes(`the ${what} harms traffic between members: ${found.evidence}`);
     const { obstacles, doubt } = checkObstacles(picture, nodeIn(target), kind);

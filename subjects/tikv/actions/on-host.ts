@@ -1,6 +1,6 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 
 /** Returns the node part of a target that names something on a node's host, such as `tikv-1 /data/core.1`. */
 export const nodeIn = (target: Target): Target => target.split(' ', 1)[0] ?? '';
@@ -11,7 +11,7 @@ export const thingIn = (target: Target): string => target.slice(nodeIn(target).l
  * Builds a call that runs the commands in sequence as root on the target's host. If the item no longer exists there is
  * nothing to run, which the precondition reports.
  */
-export function asRoot(picture: TikvPicture, target: Target, ...changes: readonly (string | undefined)[]): ShellCall {
+export function asRoot(picture: TikvState, target: Target, ...changes: readonly (string | undefined)[]): ShellCall {
   const unit = picture.units?.find(({ node }) => node === nodeIn(target));
   const commands = changes.flatMap((change) =>
     change === undefined ? [] : `${unit?.sudo ? 'sudo -n ' : ''}${change}`,

@@ -6,14 +6,14 @@ import { asideOf, moveOf } from '../../shared/host-diagnostics/volume.js';
 import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { settingsOf, settingWords } from '../picture/settings.js';
 import { hostStateOf } from '../picture/volumes.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 import { asRoot, nodeIn, thingIn } from './on-host.js';
 
 /**
  * Reverts a systemd override by moving its file aside, so that the unit's previous settings apply. The file is kept.
  * The target is the node name followed by the path.
  */
-export const putBackSetting: Action<TikvPicture> = {
+export const putBackSetting: Action<TikvState> = {
   name: 'put-back-setting',
   describe: (target) => `run ${nodeIn(target)} as before ${thingIn(target)}`,
   cures: ['crash-loop'],
@@ -32,10 +32,10 @@ export const putBackSetting: Action<TikvPicture> = {
   timeoutMs: 30_000,
 };
 
-const find = (picture: TikvPicture, target: Target): ChangedSetting | undefined =>
+const find = (picture: TikvState, target: Target): ChangedSetting | undefined =>
   settingsOf(picture, nodeIn(target)).find(({ path }) => path === thingIn(target));
 
-function stands(picture: TikvPicture, target: Target): Judged {
+function stands(picture: TikvState, target: Target): Judged {
   if (hostStateOf(picture, nodeIn(target)) === null) return unknown(`how ${nodeIn(target)} is run is not known`);
   const found = find(picture, target);
   return found ? yes(settingWords(found)) : no(`no such setting of ${nodeIn(target)} changed lately`);

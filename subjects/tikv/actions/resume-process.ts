@@ -1,10 +1,10 @@
 import type { Action } from '../../../src/subject/protocol.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 import { processOf } from '../processes.js';
 import { processRuns, witnessed } from './witnessed.js';
 
 /** Resumes a process that its host reports as paused. A process that is starved of resources cannot be resumed. */
-export const resumeProcess: Action<TikvPicture> = {
+export const resumeProcess: Action<TikvState> = {
   name: 'resume-process',
   describe: (target) => `let the process of ${target} go on`,
   cures: ['process-frozen', 'pd-quorum-lost'],

@@ -3,7 +3,7 @@ import { opposite } from '../../../src/domain/monitor/reading.js';
 import type { Action, Judged } from '../../../src/subject/protocol.js';
 import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { foreignSchedulers } from '../picture/orders.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 import { changePd } from '../services.js';
 
 /**
@@ -11,7 +11,7 @@ import { changePd } from '../services.js';
  * scheduler, the name ends with the store ID (`evict-leader-scheduler-4`), as in PD's API. Removing the last store also
  * removes the scheduler.
  */
-export const removeScheduler: Action<TikvPicture> = {
+export const removeScheduler: Action<TikvState> = {
   name: 'remove-scheduler',
   describe: (target) => `remove ${target} from PD`,
   cures: ['foreign-scheduler'],
@@ -24,7 +24,7 @@ export const removeScheduler: Action<TikvPicture> = {
 };
 
 /** Resumes a paused scheduler before the pause expires. The target is the scheduler name, or `all`. */
-export const resumeScheduler: Action<TikvPicture> = {
+export const resumeScheduler: Action<TikvState> = {
   name: 'resume-scheduler',
   describe: (target) => (target === 'all' ? 'resume all schedulers of PD' : `resume ${target}`),
   cures: ['scheduling-stopped', 'foreign-scheduler'],
@@ -59,7 +59,7 @@ function addAgain(target: string): Inverse {
   return { kind: 'restore', describe: `add ${target} again`, call: changePd('POST', '/schedulers', body) };
 }
 
-function isThere({ vitals: { scheduling } }: TikvPicture, target: string): Judged {
+function isThere({ vitals: { scheduling } }: TikvState, target: string): Judged {
   const foreign = foreignSchedulers(scheduling);
   if (foreign === null) return unknown('the schedulers of PD are not known');
   const ofStore = storeSchedulerOf(target);
@@ -70,7 +70,7 @@ function isThere({ vitals: { scheduling } }: TikvPicture, target: string): Judge
   return scheduling.held.value[ofStore.scheduler]?.includes(ofStore.id) ? yes(words('has')) : no(words('has no'));
 }
 
-function isPaused({ vitals: { scheduling } }: TikvPicture, target: string): Judged {
+function isPaused({ vitals: { scheduling } }: TikvState, target: string): Judged {
   const { paused } = scheduling;
   if (!paused.known) return unknown('what PD has paused is not known');
   const is = target === 'all' ? paused.value.length > 0 : paused.value.includes(target);

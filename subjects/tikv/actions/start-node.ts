@@ -3,13 +3,13 @@ import type { Action, Judged } from '../../../src/subject/protocol.js';
 import { relapseWords } from '../../shared/processes/relapse.js';
 import { allOf, no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { pdNamed, storeNamed, witnessOf } from '../picture/look-up.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 import { processOf } from '../processes.js';
 import { processDied, processRuns } from './witnessed.js';
 
 const RESTORATIVE = { kind: 'none', why: 'restorative: it takes nothing away' } as const;
 
-export const startStore: Action<TikvPicture> = {
+export const startStore: Action<TikvState> = {
   name: 'start-store',
   describe: (target) => `start the store ${target}`,
   cures: ['process-dead'],
@@ -27,7 +27,7 @@ export const startStore: Action<TikvPicture> = {
  * Starts a crashed PD member. PD itself may be down, so only the process status from the host counts. If two members
  * crashed, each is started separately.
  */
-export const startPdMember: Action<TikvPicture> = {
+export const startPdMember: Action<TikvState> = {
   name: 'start-pd-member',
   describe: (target) => `start the PD member ${target}`,
   cures: ['pd-member-dead', 'pd-quorum-lost'],
@@ -49,7 +49,7 @@ export const startPdMember: Action<TikvPicture> = {
  * Requires approval if the process is in a crash loop. It would crash again after another start, so an operator must
  * investigate first.
  */
-function endedAgain(picture: TikvPicture, target: Target, runs: number): string | null {
+function endedAgain(picture: TikvState, target: Target, runs: number): string | null {
   const witness = witnessOf(picture, target);
   const words = witness.known ? relapseWords(witness.value, Math.max(witness.value.starts ?? 1, 1 + runs)) : null;
   return words && `${target} was ${words}: a further start needs a person`;
@@ -59,7 +59,7 @@ function endedAgain(picture: TikvPicture, target: Target, runs: number): string 
  * Checks that the PD member still has its data. A member that starts without it has forgotten its earlier votes and
  * could vote again under the same name.
  */
-function hasItsData(picture: TikvPicture, target: Target): Judged {
+function hasItsData(picture: TikvState, target: Target): Judged {
   const witness = pdNamed(picture, target)?.witness;
   const hasData = witness?.known ? witness.value.hasData : undefined;
   if (hasData === undefined) return unknown(`the host does not say whether the data of ${target} is there`);

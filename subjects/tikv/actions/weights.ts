@@ -3,14 +3,14 @@ import type { Target } from '../../../src/domain/ids.js';
 import type { Action, Judged } from '../../../src/subject/protocol.js';
 import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { SHIPPED_WEIGHT } from '../picture/orders.js';
-import type { StoreWeights, TikvPicture } from '../picture.js';
+import type { StoreWeights, TikvState } from '../picture.js';
 import { changePd, idInPd, pdStoreNamed } from '../services.js';
 
 /**
  * Restores a store's leader weight so that PD assigns it leaders again. The region weight is unchanged. The target is
  * the store.
  */
-export const restoreLeaderWeight: Action<TikvPicture> = {
+export const restoreLeaderWeight: Action<TikvState> = {
   name: 'restore-leader-weight',
   describe: (target) => `set the leader weight of ${target} to ${SHIPPED_WEIGHT} again`,
   cures: ['scheduling-stopped', 'foreign-scheduler'],
@@ -26,15 +26,15 @@ export const restoreLeaderWeight: Action<TikvPicture> = {
 };
 
 /** Builds the call that sets the leader weight. PD requires both weights in one request. */
-const weigh = (picture: TikvPicture, target: Target, leader: number): HttpCall => {
+const weigh = (picture: TikvState, target: Target, leader: number): HttpCall => {
   const region = weightsOf(picture, target)?.region ?? SHIPPED_WEIGHT;
   return changePd('POST', `/store/${idInPd(picture, target) ?? 'unknown'}/weight`, JSON.stringify({ leader, region }));
 };
 
-const weightsOf = (picture: TikvPicture, target: Target): StoreWeights | null =>
+const weightsOf = (picture: TikvState, target: Target): StoreWeights | null =>
   pdStoreNamed(picture, target)?.weights ?? null;
 
-function weightHolds(picture: TikvPicture, target: Target, holds: (weight: number) => boolean): Judged {
+function weightHolds(picture: TikvState, target: Target, holds: (weight: number) => boolean): Judged {
   const weights = weightsOf(picture, target);
   if (weights === null) return unknown(`the leader weight of ${target} is not known`);
   const words = `the leader weight of ${target} is ${weights.leader}`;

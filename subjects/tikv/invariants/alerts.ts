@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 import { storeReachable, storeUp } from './stores.js';
 
 /**
@@ -16,7 +16,7 @@ const OF_LOST_STORES = /tikv_nums$|_peer_region/;
  * @param picture - The latest cluster state, or `null` if there is none yet.
  * @returns `null` if the symptom applies to the whole cluster.
  */
-export function aboutOf({ invariant, target }: Violation, picture: TikvPicture | null): Target | null {
+export function aboutOf({ invariant, target }: Violation, picture: TikvState | null): Target | null {
   if (!TOLD_BY_PD.test(invariant)) return target;
   if (picture === null || !OF_LOST_STORES.test(invariant)) return null;
   const [lost] = [storeUp, storeReachable].flatMap(({ check }) => check(picture).broken);

@@ -3,11 +3,11 @@ import { broken, checkEach, checkOf, type Finding, HOLDS, UNKNOWN } from '../../
 import { isTiFlashStore } from '../picture/engine.js';
 import { freeRatioOf } from '../picture/free-space.js';
 import { pdOpinionOf } from '../picture/pd-opinion.js';
-import type { PdStore, TikvPicture } from '../picture.js';
+import type { PdStore, TikvState } from '../picture.js';
 import { PROFILES } from '../profiles.js';
 
 /** Evidence only. After a repair PD can leave leader counts uneven, which is harmless. */
-export const leadersBalanced: Invariant<TikvPicture> = {
+export const leadersBalanced: Invariant<TikvState> = {
   name: 'leaders-balanced',
   title: 'leaders are spread over the stores',
   use: 'evidence',
@@ -18,7 +18,7 @@ export const leadersBalanced: Invariant<TikvPicture> = {
  * Checks each store's free space. Below the threshold PD moves no more regions to the store, and TiKV stops writing
  * well before the disk is full.
  */
-export const storeHasSpace: Invariant<TikvPicture> = {
+export const storeHasSpace: Invariant<TikvState> = {
   name: 'store-has-space',
   title: 'each store has free space',
   use: 'evidence',
@@ -31,7 +31,7 @@ export const storeHasSpace: Invariant<TikvPicture> = {
     }),
 };
 
-function spreadFinding(picture: TikvPicture): Finding {
+function spreadFinding(picture: TikvState): Finding {
   const opinions = picture.vitals.stores
     .filter((store) => !isTiFlashStore(store))
     .map((store) => pdOpinionOf(picture, store));
@@ -42,7 +42,7 @@ function spreadFinding(picture: TikvPicture): Finding {
   return broken('info', `leaders per store range from ${least} to ${most}`);
 }
 
-function spaceFinding(name: string, store: PdStore, { profile }: TikvPicture): Finding {
+function spaceFinding(name: string, store: PdStore, { profile }: TikvState): Finding {
   const ratio = freeRatioOf(store);
   if (ratio === null) return UNKNOWN;
   if (ratio >= PROFILES[profile].remark.freeRatio) return HOLDS;

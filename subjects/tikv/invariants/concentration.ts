@@ -3,7 +3,7 @@ import { broken, checkOf, type Finding, HOLDS, UNKNOWN } from '../../shared/verd
 import { isTiFlashStore } from '../picture/engine.js';
 import { timesOf } from '../picture/look-up.js';
 import { isFreshlyUp, pdOpinionOf, youthOfLeader } from '../picture/pd-opinion.js';
-import type { LabelConstraint, PdStore, TikvPicture } from '../picture.js';
+import type { LabelConstraint, PdStore, TikvState } from '../picture.js';
 
 /**
  * A store that leads this fraction of its regions has taken nearly all the leaders it can. The usual fraction is a
@@ -25,7 +25,7 @@ const OTHERS_UP = 2;
  * hold a peer. The check compares leader scores, which is what PD balances, so different weights can give equal scores
  * for unequal counts. The target is the cluster, because the store itself is healthy.
  */
-export const leadersSpread: Invariant<TikvPicture> = {
+export const leadersSpread: Invariant<TikvState> = {
   name: 'leaders-spread',
   title: 'no store leads everything',
   use: 'files',
@@ -33,7 +33,7 @@ export const leadersSpread: Invariant<TikvPicture> = {
   check: (picture) => checkOf('leaders-spread', 'cluster', spreadFinding(picture)),
 };
 
-function spreadFinding(picture: TikvPicture): Finding {
+function spreadFinding(picture: TikvState): Finding {
   const stores = picture.vitals.stores.filter((store) => !isTiFlashStore(store));
   const opinions = stores.map((store) => ({ name: store.name, opinion: pdOpinionOf(picture, store) }));
   const listed = opinions.flatMap(({ name, opinion }) => (opinion.kind === 'listed' ? [{ name, opinion }] : []));
@@ -68,7 +68,7 @@ function spreadFinding(picture: TikvPicture): Finding {
  * Checks whether the configuration explains the concentration. With one replica, each store leads every region it
  * holds. Placement rules may also allow only one store to lead.
  */
-function isAsked({ vitals }: TikvPicture, up: readonly PdStore[]): boolean {
+function isAsked({ vitals }: TikvState, up: readonly PdStore[]): boolean {
   const copies = vitals.scheduling.copies;
   if (!copies?.known) return false;
   const { mostVoters, leadersOn } = copies.value;

@@ -2,17 +2,17 @@ import type { Gap } from '../../../src/domain/monitor/reading.js';
 import { isWhole } from '../../../src/domain/monitor/violation.js';
 import type { Invariant } from '../../../src/subject/protocol.js';
 import { type Finding, LATE, unknownWithout } from '../../shared/verdicts/check.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 
 /** Returns the finding for a reading that is missing, or that is distrusted because this machine is overloaded. */
-export const findingOfGap = (gap: Gap, { late }: TikvPicture): Finding =>
+export const findingOfGap = (gap: Gap, { late }: TikvState): Finding =>
   gap.reason === late ? LATE : unknownWithout(gap);
 
 /**
  * Wraps a health check that depends on heartbeats, elections or timeouts. A failure counts as unknown while the cluster
  * lags because its machine is overloaded. A pass still counts.
  */
-export const inTime = (invariant: Invariant<TikvPicture>): Invariant<TikvPicture> => ({
+export const inTime = (invariant: Invariant<TikvState>): Invariant<TikvState> => ({
   ...invariant,
   check(picture) {
     const check = invariant.check(picture);

@@ -3,13 +3,13 @@ import type { Invariant } from '../../../src/subject/protocol.js';
 import { asOld, broken, checkOf, type Finding, HOLDS, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
 import { IMPORT_WORDS, isImportLike } from '../picture/maintenance.js';
 import { brakesIn, brakeWords, forgottenSchedulers } from '../picture/orders.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 
 /**
  * Checks for non-default scheduler configuration. Evictions and pauses are also used for maintenance, in which case an
  * operator must confirm or end them. The check reads PD's own configuration, so load and latency cannot make it fail.
  */
-export const ordersAsShipped: Invariant<TikvPicture> = {
+export const ordersAsShipped: Invariant<TikvState> = {
   name: 'orders-as-shipped',
   title: 'PD schedules as it does by itself',
   use: 'files',

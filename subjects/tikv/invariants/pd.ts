@@ -5,11 +5,11 @@ import { describeClusterIdChange } from '../picture/cluster-id.js';
 import { ageIn, doesAnswer, timesOf } from '../picture/look-up.js';
 import { isUnchecked, membersInQuorum, memberWords, pdMajority } from '../picture/pd-quorum.js';
 import { reachWords } from '../picture/words.js';
-import type { PdMember, TikvPicture } from '../picture.js';
+import type { PdMember, TikvState } from '../picture.js';
 import { findingOfGap } from './in-time.js';
 
 /** Checks that each PD member responds. A lost member reduces fault tolerance even though clients do not notice. */
-export const pdMembers: Invariant<TikvPicture> = {
+export const pdMembers: Invariant<TikvState> = {
   name: 'pd-members',
   title: 'each PD answers',
   use: 'files',
@@ -24,7 +24,7 @@ export const pdMembers: Invariant<TikvPicture> = {
  * An unreadable PD is a violation in itself. Meanwhile, everything derived from PD is unknown, so it clears no other
  * violation.
  */
-export const pdQuorum: Invariant<TikvPicture> = {
+export const pdQuorum: Invariant<TikvState> = {
   name: 'pd-quorum',
   title: 'PD has a quorum and can be read',
   use: 'files',
@@ -32,7 +32,7 @@ export const pdQuorum: Invariant<TikvPicture> = {
 };
 
 /** Checks that PD has a leader and that etcd agrees on it. Otherwise PD cannot serve requests, even with a quorum. */
-export const pdLeader: Invariant<TikvPicture> = {
+export const pdLeader: Invariant<TikvState> = {
   name: 'pd-leader',
   title: 'PD has one leader',
   use: 'files',
@@ -40,14 +40,14 @@ export const pdLeader: Invariant<TikvPicture> = {
 };
 
 /** A PD that restarts on empty data directories has a quorum and a leader, but no store can join it. */
-export const pdClusterId: Invariant<TikvPicture> = {
+export const pdClusterId: Invariant<TikvState> = {
   name: 'pd-cluster-id',
   title: 'PD keeps its cluster ID',
   use: 'files',
   check: (picture) => checkOf('pd-cluster-id', 'pd', clusterIdFinding(picture)),
 };
 
-function clusterIdFinding(picture: TikvPicture): Finding {
+function clusterIdFinding(picture: TikvState): Finding {
   if (!picture.vitals.leadership.known) return UNKNOWN;
   const changed = describeClusterIdChange(picture);
   return changed === null ? HOLDS : broken('critical', changed);
@@ -57,13 +57,13 @@ function clusterIdFinding(picture: TikvPicture): Finding {
  * Checks whether too few members respond to form a quorum. In that case the quorum violation names the members, and
  * they are not reported individually.
  */
-function isGroupDown(picture: TikvPicture): boolean {
+function isGroupDown(picture: TikvState): boolean {
   const deaf = picture.vitals.pd.filter(({ reach }) => reach.known && !doesAnswer(reach.value));
   const { voters, need } = pdMajority(picture);
   return voters.length - deaf.length < need;
 }
 
-function memberFinding({ name, reach, quorum }: PdMember, picture: TikvPicture): Finding {
+function memberFinding({ name, reach, quorum }: PdMember, picture: TikvState): Finding {
   if (isUnavailable(reach) && quorum.known)
     return quorum.value.healthy ? HOLDS : broken('high', `${name} is ${quorum.value.reason}`);
   if (!reach.known) return findingOfGap(reach, picture);
@@ -71,7 +71,7 @@ function memberFinding({ name, reach, quorum }: PdMember, picture: TikvPicture):
   return broken('high', `${name} does not answer (${reachWords(reach.value)})`);
 }
 
-function quorumFinding(picture: TikvPicture): Finding {
+function quorumFinding(picture: TikvState): Finding {
   const { leadership, pd } = picture.vitals;
   const { voters, need } = pdMajority(picture);
   const inQuorum = membersInQuorum(picture).length;
@@ -94,12 +94,12 @@ function quorumFinding(picture: TikvPicture): Finding {
 }
 
 /** Checks whether a leader election may still be in progress. PD cannot be read until the new leader takes over. */
-function isElecting(picture: TikvPicture): boolean {
+function isElecting(picture: TikvState): boolean {
   const { leaderlessSince } = picture.vitals.trends;
   return leaderlessSince !== undefined && ageIn(picture, leaderlessSince) <= timesOf(picture).pdTakeoverMs;
 }
 
-function leaderFinding(picture: TikvPicture): Finding {
+function leaderFinding(picture: TikvState): Finding {
   const { leadership } = picture.vitals;
   if (!leadership.known) return UNKNOWN;
   const { leader, etcdLeader } = leadership.value;

@@ -5,7 +5,7 @@ import { asOld, broken, checkOf, type Finding, HOLDS, UNKNOWN, unknownWithout } 
 import { ageIn, pdNamed, timesOf } from '../picture/look-up.js';
 import { isLost, youthOfLeader } from '../picture/pd-opinion.js';
 import { regionsHave } from '../picture/words.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 
 /*
  * Region symptoms are consequences of store problems. Symptoms of a lost store target that store, so they join its
@@ -17,7 +17,7 @@ import type { TikvPicture } from '../picture.js';
  */
 
 /** Fails if there are regions whose leader PD does not know. */
-export const regionsHaveLeader: Invariant<TikvPicture> = {
+export const regionsHaveLeader: Invariant<TikvState> = {
   name: 'regions-have-leader',
   title: 'each region has a leader',
   use: 'files',
@@ -28,7 +28,7 @@ export const regionsHaveLeader: Invariant<TikvPicture> = {
  * Counts regions whose new leader cannot reach a lost peer, which is the earliest signal. Learners that PD adds do not
  * count.
  */
-export const regionsNoPendingPeer: Invariant<TikvPicture> = {
+export const regionsNoPendingPeer: Invariant<TikvState> = {
   name: 'regions-no-pending-peer',
   title: 'no region has a pending peer',
   use: 'files',
@@ -40,7 +40,7 @@ export const regionsNoPendingPeer: Invariant<TikvPicture> = {
 };
 
 /** Region leaders report a peer as down only after it has been silent for minutes. */
-export const regionsNoDownPeer: Invariant<TikvPicture> = {
+export const regionsNoDownPeer: Invariant<TikvState> = {
   name: 'regions-no-down-peer',
   title: 'no region has a down peer',
   use: 'files',
@@ -52,7 +52,7 @@ export const regionsNoDownPeer: Invariant<TikvPicture> = {
 };
 
 /** Detects regions with fewer peers than the placement rules require. Evidence only, because PD repairs this itself. */
-export const regionsNoMissingPeer: Invariant<TikvPicture> = {
+export const regionsNoMissingPeer: Invariant<TikvState> = {
   name: 'regions-no-missing-peer',
   title: 'no region misses a peer',
   use: 'evidence',
@@ -61,7 +61,7 @@ export const regionsNoMissingPeer: Invariant<TikvPicture> = {
 
 const PEER_WORDS = { pendingPeer: 'a pending peer', downPeer: 'a down peer', missingPeer: 'too few peers' } as const;
 
-function peerFinding(picture: TikvPicture, kind: keyof typeof PEER_WORDS, severity: Severity): Finding {
+function peerFinding(picture: TikvState, kind: keyof typeof PEER_WORDS, severity: Severity): Finding {
   const count: Reading<number> = picture.vitals.regions[kind];
   if (!count.known) return unknownWithout(count);
   if (count.value > 0) return broken(severity, `${regionsHave(count.value)} ${PEER_WORDS[kind]}`);
@@ -72,7 +72,7 @@ function peerFinding(picture: TikvPicture, kind: keyof typeof PEER_WORDS, severi
  * Reports a violation for each lost store that has such peers. Keeps the cluster-wide violation only if other stores
  * have some too.
  */
-function onLostStores(picture: TikvPicture, whole: Check, kind: 'pendingPeer' | 'downPeer'): Check {
+function onLostStores(picture: TikvState, whole: Check, kind: 'pendingPeer' | 'downPeer'): Check {
   const [found] = whole.broken;
   const on = picture.vitals.regions[kind === 'downPeer' ? 'downOn' : 'pendingOn'];
   if (!found || !on?.known) return whole;
@@ -84,7 +84,7 @@ function onLostStores(picture: TikvPicture, whole: Check, kind: 'pendingPeer' | 
   return { ...whole, broken: lost.length === Object.keys(on.value).length ? lost : [...lost, found] };
 }
 
-function leaderFinding(picture: TikvPicture): Finding {
+function leaderFinding(picture: TikvState): Finding {
   const { total, withLeader } = picture.vitals.regions;
   if (!total.known || !withLeader.known) return UNKNOWN;
   const without = total.value - withLeader.value;
@@ -99,7 +99,7 @@ function leaderFinding(picture: TikvPicture): Finding {
  * Checks whether the PD leader may have just started. Medic may have started later than PD, so this uses the start time
  * of the leader's process if known, and otherwise the time Medic first saw that leader.
  */
-function mayHaveJustStarted(picture: TikvPicture): boolean {
+function mayHaveJustStarted(picture: TikvState): boolean {
   const { leadership } = picture.vitals;
   if (!leadership.known || leadership.value.leader === null) return false;
   const startedAt = pdNamed(picture, leadership.value.leader)?.startedAt;

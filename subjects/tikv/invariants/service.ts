@@ -1,12 +1,12 @@
 import type { Invariant } from '../../../src/subject/protocol.js';
 import { broken, checkEach, checkOf, type Finding, HOLDS, UNKNOWN } from '../../shared/verdicts/check.js';
 import { isFailing, troubleOfClients } from '../picture/clients.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 import { PROFILES } from '../profiles.js';
 import { findingOfGap } from './in-time.js';
 
 /** Checks what a client experiences, which no status from PD can substitute for. */
-export const probeOk: Invariant<TikvPicture> = {
+export const probeOk: Invariant<TikvState> = {
   name: 'probe-ok',
   title: 'a key of each region can be written and read',
   use: 'files',
@@ -15,7 +15,7 @@ export const probeOk: Invariant<TikvPicture> = {
 };
 
 /** Evidence only. On a loaded machine, latency says little about the cluster. */
-export const probeFast: Invariant<TikvPicture> = {
+export const probeFast: Invariant<TikvState> = {
   name: 'probe-fast',
   title: 'the probe is served quickly',
   use: 'evidence',
@@ -23,7 +23,7 @@ export const probeFast: Invariant<TikvPicture> = {
 };
 
 /** Checks that each store serves its clients as usual. Applies to clusters with client metrics. */
-export const clientsServed: Invariant<TikvPicture> = {
+export const clientsServed: Invariant<TikvState> = {
   name: 'clients-served',
   title: 'each store serves its clients as usual',
   use: 'files',
@@ -47,7 +47,7 @@ export const clientsServed: Invariant<TikvPicture> = {
   },
 };
 
-function probeFinding(picture: TikvPicture): Finding {
+function probeFinding(picture: TikvState): Finding {
   const { probe } = picture.vitals;
   if (!probe.known) return findingOfGap(probe, picture);
   const { regionsOk, regionsFailed, errors } = probe.value;
@@ -59,7 +59,7 @@ function probeFinding(picture: TikvPicture): Finding {
   );
 }
 
-function speedFinding({ profile, vitals: { probe } }: TikvPicture): Finding {
+function speedFinding({ profile, vitals: { probe } }: TikvState): Finding {
   if (!probe.known || probe.value.p99Ms === null) return UNKNOWN;
   const { p99Ms } = probe.value;
   if (p99Ms <= PROFILES[profile].remark.probeP99Ms) return HOLDS;

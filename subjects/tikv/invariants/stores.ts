@@ -8,7 +8,7 @@ import { storeInHand } from '../picture/maintenance.js';
 import { pdOpinionOf } from '../picture/pd-opinion.js';
 import { deletion, isHeard, isLeftBehind } from '../picture/removal.js';
 import { clientPortWords, reachWords } from '../picture/words.js';
-import type { Store, TikvPicture } from '../picture.js';
+import type { Store, TikvState } from '../picture.js';
 import { findingOfGap } from './in-time.js';
 import { asOne } from './together.js';
 
@@ -16,7 +16,7 @@ import { asOne } from './together.js';
  * Checks each store's status port. A dead process refuses Medic's client at once and a frozen one does not respond,
  * long before PD notices.
  */
-export const storeReachable: Invariant<TikvPicture> = {
+export const storeReachable: Invariant<TikvState> = {
   name: 'store-reachable',
   title: 'each store answers on its status port',
   use: 'files',
@@ -36,7 +36,7 @@ export const storeReachable: Invariant<TikvPicture> = {
  * Checks the port that clients and other stores use, which is separate from the status port. PD keeps reporting a store
  * as Up while this port is closed.
  */
-export const storeServes: Invariant<TikvPicture> = {
+export const storeServes: Invariant<TikvState> = {
   name: 'store-serves',
   title: 'each store takes connections of clients',
   use: 'evidence',
@@ -54,7 +54,7 @@ export const storeServes: Invariant<TikvPicture> = {
 };
 
 /** Checks that PD has fresh heartbeats from each store and that no store is being removed. */
-export const storeUp: Invariant<TikvPicture> = {
+export const storeUp: Invariant<TikvState> = {
   name: 'store-up',
   title: 'PD calls each store Up',
   use: 'files',
@@ -66,19 +66,19 @@ export const storeUp: Invariant<TikvPicture> = {
     ),
 };
 
-const isSilent = (picture: TikvPicture, store: Store): boolean => {
+const isSilent = (picture: TikvState, store: Store): boolean => {
   const opinion = pdOpinionOf(picture, store);
   return opinion.kind === 'listed' && ['Disconnected', 'Down'].includes(opinion.store.state);
 };
 
-function silentWords(picture: TikvPicture, count: number): string {
+function silentWords(picture: TikvState, count: number): string {
   const answers = ({ reach }: Store) => reach.known && doesAnswer(reach.value);
   const answering = picture.vitals.stores.filter((store) => isSilent(picture, store) && answers(store)).length;
   const words = `PD has no heartbeat of ${count} stores at once`;
   return answering === 0 ? words : `${words}, and ${answering} of them answer: it is PD itself, or the way to PD`;
 }
 
-function reachableFinding(picture: TikvPicture, store: Store): Finding {
+function reachableFinding(picture: TikvState, store: Store): Finding {
   const { name, reach } = store;
   if (!reach.known) return findingOfGap(reach, picture);
   if (doesAnswer(reach.value)) return HOLDS;
@@ -87,7 +87,7 @@ function reachableFinding(picture: TikvPicture, store: Store): Finding {
   return loss(store, 'high', `${name} does not answer on its status port (${reachWords(reach.value)})`);
 }
 
-function upFinding(picture: TikvPicture, store: Store): Finding {
+function upFinding(picture: TikvState, store: Store): Finding {
   const { name } = store;
   const opinion = pdOpinionOf(picture, store);
   if (opinion.kind === 'unknown') return UNKNOWN;

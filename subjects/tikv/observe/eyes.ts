@@ -7,7 +7,7 @@ import type { SubjectEyes, Tier } from '../../../src/subject/protocol.js';
 import type { StatusOf } from '../../shared/processes/look.js';
 import type { Service } from '../../shared/processes/manager.js';
 import type { TikvInventory } from '../inventory.js';
-import type { Clients, Placement, Probe, TikvPicture, Vitals } from '../picture.js';
+import type { Clients, Placement, Probe, TikvState, Vitals } from '../picture.js';
 import type { Profile } from '../profiles.js';
 import type { Gentleness } from './gently.js';
 import type { HeldRegions } from './held-regions.js';
@@ -41,7 +41,7 @@ export interface TikvEyesOptions {
   /**
    * Inspects the hosts for faults, for use in tickets. See `TikvPicture.hosts`. If omitted, hosts are not inspected.
    */
-  readonly lookOnHosts?: (units: readonly Service[], signal?: AbortSignal) => Promise<TikvPicture['hosts']>;
+  readonly lookOnHosts?: (units: readonly Service[], signal?: AbortSignal) => Promise<TikvState['hosts']>;
   /** The services that run the nodes. See `TikvPicture.units`. */
   readonly units?: readonly Service[];
   /** Probe that runs in the background. Its owner starts and closes it. */
@@ -69,7 +69,7 @@ export interface TikvEyesOptions {
  * observer remembers the PD leader and the history of scores and leader counts, so it should live as long as its
  * process.
  */
-export function createTikvEyes(options: TikvEyesOptions): SubjectEyes<TikvPicture> {
+export function createTikvEyes(options: TikvEyesOptions): SubjectEyes<TikvState> {
   const {
     inventory,
     profile,
@@ -106,7 +106,7 @@ export function createTikvEyes(options: TikvEyesOptions): SubjectEyes<TikvPictur
 
   let answering: ReadonlySet<string> = new Set();
 
-  async function observe(tier: Tier, signal?: AbortSignal, proving?: Cause): Promise<TikvPicture> {
+  async function observe(tier: Tier, signal?: AbortSignal, proving?: Cause): Promise<TikvState> {
     const few = proving && units && unitsForProof(proving, { units, inventory, answering });
     const at = instant(clock());
     const stalledBeforeMs = totalStallMs();

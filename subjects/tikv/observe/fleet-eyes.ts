@@ -1,7 +1,7 @@
 import type { Reading } from '../../../src/domain/monitor/reading.js';
 import type { SubjectEyes } from '../../../src/subject/protocol.js';
 import type { TikvInventory } from '../inventory.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 import type { Discovered } from './discover.js';
 import { createPortMemory, type PortMemory } from './port-memory.js';
 
@@ -20,7 +20,7 @@ export interface FleetEyesOptions {
     inventory: TikvInventory,
     ports: PortMemory,
     clusterId: string | null,
-  ) => SubjectEyes<TikvPicture>;
+  ) => SubjectEyes<TikvState>;
   /** Called with each new inventory. */
   readonly onFound: (found: Found) => Promise<void>;
   /** Called with an explanation when a different cluster responds at the old address and is not adopted. */
@@ -32,10 +32,10 @@ export interface FleetEyesOptions {
 }
 
 /** Observer for a cluster whose membership changes. */
-export interface FleetEyes extends SubjectEyes<TikvPicture> {
+export interface FleetEyes extends SubjectEyes<TikvState> {
   inventory(): TikvInventory;
   /** Returns the latest cluster state, or `null` if there is none yet. */
-  last(): TikvPicture | null;
+  last(): TikvState | null;
 }
 
 /**
@@ -48,7 +48,7 @@ export function createFleetEyes(options: FleetEyesOptions): FleetEyes {
   const ports = createPortMemory(clock);
   let eyes = openEyes(found.inventory, ports, found.clusterId);
   let askedAt = Number.NEGATIVE_INFINITY;
-  let last: TikvPicture | null = null;
+  let last: TikvState | null = null;
   let isStrange = found.clusterId === null;
 
   async function lookAround(): Promise<void> {
@@ -87,7 +87,7 @@ export function createFleetEyes(options: FleetEyesOptions): FleetEyes {
  * Checks whether PD disagrees with the inventory. It does if it lists an unknown store, omits a known one, reports a
  * different store address, or has different members.
  */
-function differs({ vitals }: TikvPicture, { pd, stores }: TikvInventory): boolean {
+function differs({ vitals }: TikvState, { pd, stores }: TikvInventory): boolean {
   const ours = new Map(stores.map(({ name, address }) => [name, address]));
   const isOther = vitals.stores.some(({ name, pd: told }) => {
     if (!ours.has(name) || (told.known && told.value === null)) return true;

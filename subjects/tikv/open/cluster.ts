@@ -18,7 +18,7 @@ import { createFleetEyes, type FleetEyes, type FleetEyesOptions, type Found } fr
 import { gentlenessOf } from '../observe/gently.js';
 import type { HttpAccess } from '../observe/http.js';
 import { withMemberData } from '../observe/member-data.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 import { PROGRAMS, servicesManager } from '../processes.js';
 import { PROFILES } from '../profiles.js';
 import type { TikvSettings } from '../settings.js';
@@ -36,7 +36,7 @@ const DISCOVER_MS = 60_000;
  * client, and uses only the hosts that medic.yaml gives access to. The inventory is stored, so the members are known
  * even if PD is down at startup.
  */
-export async function openCluster(settings: TikvSettings, deps: OpenDeps): Promise<OpenSubject<TikvPicture>> {
+export async function openCluster(settings: TikvSettings, deps: OpenDeps): Promise<OpenSubject<TikvState>> {
   const { hosts } = deps;
   const access = renewed<HttpAccess>({
     ...{ first: {}, warn: deps.warn, clock: deps.now },
@@ -142,7 +142,7 @@ interface EyesDeps {
 const ONLY_FOR_TICKETS = `${NOT_AVAILABLE}hosts are asked for tickets only`;
 
 /** Wraps the observer to refresh credentials and to refuse requests that are too expensive for a production cluster. */
-const careful = (eyes: FleetEyes, access: Renewed<HttpAccess>): SubjectEyes<TikvPicture> => ({
+const careful = (eyes: FleetEyes, access: Renewed<HttpAccess>): SubjectEyes<TikvState> => ({
   ...eyes,
   async observe(tier, signal, proving) {
     await access.refresh();
@@ -158,7 +158,7 @@ const FEW_REGIONS = 1_000;
  * Detects requests for which PD returns an unlimited list of whole regions: all regions, the results of a check, or one
  * store's regions.
  */
-function isHeavy({ api, path }: HttpCall, picture: TikvPicture | null): boolean {
+function isHeavy({ api, path }: HttpCall, picture: TikvState | null): boolean {
   if (api !== 'pd') return false;
   if (/^\/pd\/api\/v1\/regions\/?(\?|$)/.test(path)) return true;
   const total = picture?.vitals.regions.total;

@@ -1,12 +1,12 @@
 import type { OpenSubject } from '../../../src/subject/type.js';
 import { fleetTikv } from '../fleet.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 import { TIKV } from '../subject.js';
 
 /**
  * Opens a subject from one recorded cluster state. It has no hosts, and only the endpoints that the recording names.
  */
-export function openRecorded(picture: TikvPicture): OpenSubject<TikvPicture> {
+export function openRecorded(picture: TikvState): OpenSubject<TikvState> {
   const { units, vitals } = picture;
   const silent = { status: null, body: '', failure: 'nothing is asked in a what-if', node: null };
   const endpoints = Object.fromEntries(vitals.pd.map(({ clientUrl }) => [new URL(clientUrl).host, 'pd']));

@@ -1,4 +1,4 @@
-import type { ServedByStore, ServedRequests, TikvPicture } from '../picture.js';
+import type { ServedByStore, ServedRequests, TikvState } from '../picture.js';
 
 /** Minimum number of requests needed to assess a store. */
 const LEAST_REQUESTS = 20;
@@ -35,7 +35,7 @@ const MOST_STORES = 6;
  * Summarizes the client metrics, for example `clients: tikv-2 4 of 50 fail, p99 900 ms (usually 0, 14 ms); other stores
  * 0 fail, p99 15 ms`. Returns `null` if there is no source of client metrics.
  */
-export function clientsLine({ vitals: { clients } }: TikvPicture): string | null {
+export function clientsLine({ vitals: { clients } }: TikvState): string | null {
   if (!clients) return null;
   if (!clients.known) return clients.reason;
   const stores = Object.entries(clients.value);

@@ -1,21 +1,21 @@
 import type { Expectation } from '../../../src/domain/diagnosis/expectation.js';
 import { statusWords } from '../../shared/processes/status.js';
 import { ageWords } from '../../shared/verdicts/age.js';
-import type { PdStore, TikvPicture } from '../picture.js';
+import type { PdStore, TikvState } from '../picture.js';
 import { PROFILES } from '../profiles.js';
 import { isTiFlashStore } from './engine.js';
 import { ageIn, pdNamed, timesOf } from './look-up.js';
 import { pdOpinionOf } from './pd-opinion.js';
 
 /** Lists the conditions in a TiKV cluster state that look wrong but are expected. */
-export const expectationsOf = (picture: TikvPicture): readonly Expectation[] => [
+export const expectationsOf = (picture: TikvState): readonly Expectation[] => [
   ...plannedStops(picture),
   ...coldStart(picture),
   ...evenByScore(picture),
 ];
 
 /** Finds processes that the host reports as stopped on request. */
-function plannedStops({ vitals }: TikvPicture): Expectation[] {
+function plannedStops({ vitals }: TikvState): Expectation[] {
   return [...vitals.stores, ...vitals.pd].flatMap(({ name, witness }) =>
     witness.known && witness.value.state === 'exited' && witness.value.stoppedByRequest
       ? [{ kind: 'planned-stop', target: name, reason: `${name} ${statusWords(witness.value)}` }]
@@ -28,7 +28,7 @@ function plannedStops({ vitals }: TikvPicture): Expectation[] {
  * regions, have reported, or for at most five minutes (the PD coordinator waits for its prepare checker). The
  * expectation has no target, because it explains only a lack of scheduling and never an unavailable PD.
  */
-function coldStart(picture: TikvPicture): Expectation[] {
+function coldStart(picture: TikvState): Expectation[] {
   const { leadership } = picture.vitals;
   if (!leadership.known || leadership.value.leader === null) return [];
   const { leader } = leadership.value;
@@ -42,7 +42,7 @@ function coldStart(picture: TikvPicture): Expectation[] {
 }
 
 /** PD balances scores, not counts. With different weights or sizes, equal scores mean uneven counts. */
-function evenByScore(picture: TikvPicture): Expectation[] {
+function evenByScore(picture: TikvState): Expectation[] {
   const opinions = picture.vitals.stores
     .filter((store) => !isTiFlashStore(store))
     .map((store) => pdOpinionOf(picture, store));

@@ -1,13 +1,13 @@
 import type { BasisFact } from '../../../src/domain/approval/proposal.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 import { pdNamed, storeNamed, witnessOf } from './look-up.js';
 
 /**
  * Returns the facts that identify a node: its ID in PD and its process start time. If PD itself is down, the ID is
  * `unknown` and the process status alone identifies the process.
  */
-export function identityOf(picture: TikvPicture, target: Target): readonly BasisFact[] {
+export function identityOf(picture: TikvState, target: Target): readonly BasisFact[] {
   const witness = witnessOf(picture, target);
   const store = storeNamed(picture, target);
   const role = store ? 'store' : pdNamed(picture, target) ? 'pd' : 'none';

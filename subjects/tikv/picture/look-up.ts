@@ -1,34 +1,34 @@
 import type { Instant, Target } from '../../../src/domain/ids.js';
 import { type Gap, gap, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { ProcessStatus } from '../../shared/processes/status.js';
-import type { PdMember, Reach, Store, TikvPicture } from '../picture.js';
+import type { PdMember, Reach, Store, TikvState } from '../picture.js';
 import { type ClusterTimes, PROFILES } from '../profiles.js';
 
 /** Returns the time thresholds that apply to this cluster state. */
-export const timesOf = ({ profile }: TikvPicture): ClusterTimes => PROFILES[profile].cluster;
+export const timesOf = ({ profile }: TikvState): ClusterTimes => PROFILES[profile].cluster;
 
-export const storeNamed = ({ vitals }: TikvPicture, name: Target): Store | null =>
+export const storeNamed = ({ vitals }: TikvState, name: Target): Store | null =>
   vitals.stores.find((store) => store.name === name) ?? null;
 
-export const pdNamed = ({ vitals }: TikvPicture, name: Target): PdMember | null =>
+export const pdNamed = ({ vitals }: TikvState, name: Target): PdMember | null =>
   vitals.pd.find((member) => member.name === name) ?? null;
 
 /** Returns the process status of a store or PD member, as reported by its host. */
-export function witnessOf(picture: TikvPicture, node: Target): Reading<ProcessStatus> {
+export function witnessOf(picture: TikvState, node: Target): Reading<ProcessStatus> {
   const found = storeNamed(picture, node) ?? pdNamed(picture, node);
-  return found?.witness ?? notInPicture(picture, node);
+  return found?.witness ?? buildUnknownNodeGap(picture, node);
 }
 
 /** Returns the result of Medic's own request to a store or PD member. */
-export function reachOf(picture: TikvPicture, node: Target): Reading<Reach> {
+export function reachOf(picture: TikvState, node: Target): Reading<Reach> {
   const found = storeNamed(picture, node) ?? pdNamed(picture, node);
-  return found?.reach ?? notInPicture(picture, node);
+  return found?.reach ?? buildUnknownNodeGap(picture, node);
 }
 
 export const doesAnswer = (reach: Reach): boolean => reach.kind === 'answers' && reach.status === 200;
 
 /** Returns the milliseconds from `then` to the time of the cluster state. Negative if `then` is later. */
-export const ageIn = ({ at }: TikvPicture, then: Instant): number => Date.parse(at) - Date.parse(then);
+export const ageIn = ({ at }: TikvState, then: Instant): number => Date.parse(at) - Date.parse(then);
 
-const notInPicture = ({ at }: TikvPicture, node: Target): Gap =>
+const buildUnknownNodeGap = ({ at }: TikvState, node: Target): Gap =>
   gap(`${node} is not in the cluster state`, { at, source: 'picture' });

@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 import { ageIn } from './look-up.js';
 import { isMixed } from './versions.js';
 
@@ -15,7 +15,7 @@ const LONGEST_MS = 15 * 60_000;
  * @returns `null` if there is no eviction, several stores are evicted, or the eviction is old enough to have been
  *   forgotten.
  */
-export function storeInHand(picture: TikvPicture): Target | null {
+export function storeInHand(picture: TikvState): Target | null {
   const { scheduling, trends, stores } = picture.vitals;
   const [id, ...others] = (scheduling.held.known && scheduling.held.value[EVICT]) || [];
   const since = id === undefined ? undefined : trends.heldSince?.[id];
@@ -26,7 +26,7 @@ export function storeInHand(picture: TikvPicture): Target | null {
 /**
  * Returns the versions of the stores and the PD leader if they differ because an upgrade is in progress or has stalled.
  */
-export function mixedVersions({ vitals: { leadership, stores } }: TikvPicture): readonly string[] {
+export function mixedVersions({ vitals: { leadership, stores } }: TikvState): readonly string[] {
   const pd = distinct([leadership.known ? leadership.value.version : undefined]);
   const ofStores = distinct(stores.map((store) => (store.pd.known ? store.pd.value?.version : undefined)));
   return isMixed({ pd, stores: ofStores }) ? distinct([...pd, ...ofStores]).sort() : [];
@@ -39,7 +39,7 @@ const distinct = (told: readonly (string | undefined)[]): string[] => [
 /** Schedulers that BR and TiDB Lightning pause together during a restore or import, and resume afterwards. */
 const PAUSED_BY_IMPORTS = ['balance-leader-scheduler', 'balance-region-scheduler', 'balance-hot-region-scheduler'];
 
-export const isImportLike = ({ vitals: { scheduling } }: TikvPicture): boolean => {
+export const isImportLike = ({ vitals: { scheduling } }: TikvState): boolean => {
   const { paused } = scheduling;
   return paused.known && PAUSED_BY_IMPORTS.every((name) => paused.value.includes(name));
 };

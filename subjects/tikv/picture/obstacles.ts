@@ -1,7 +1,7 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { Removal } from '../../shared/host-diagnostics/firewall/ruleset.js';
 import type { HostTraffic, RuleFinding } from '../../shared/host-diagnostics/traffic.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 import { wayOf, wayWords } from './round-trips.js';
 import { hostStateOf } from './volumes.js';
 
@@ -40,14 +40,14 @@ export interface ObstacleCheck {
   readonly doubt: string | null;
 }
 
-export function checkObstacles(picture: TikvPicture, node: Target, kind: ObstacleKind): ObstacleCheck {
+export function checkObstacles(picture: TikvState, node: Target, kind: ObstacleKind): ObstacleCheck {
   const traffic = hostStateOf(picture, node)?.traffic;
   if (!traffic) return { obstacles: [], doubt: `the host of ${node} could not be queried` };
   return kind === 'packet-filter' ? checkRules(picture, node, traffic) : checkQueues(picture, node, traffic);
 }
 
 /** Rules are deleted from the last to the first, so that a rollback finds each recorded position valid. */
-function checkRules(picture: TikvPicture, node: Target, { rules, rulesGap }: HostTraffic): ObstacleCheck {
+function checkRules(picture: TikvState, node: Target, { rules, rulesGap }: HostTraffic): ObstacleCheck {
   const blocking = rules.filter(({ status }) => status === 'blocks').sort((a, b) => b.position - a.position);
   const unclear =
     rules.find(({ status }) => status === 'suspected') ?? rules.find(({ status }) => status === 'unverified');
@@ -68,7 +68,7 @@ function checkRules(picture: TikvPicture, node: Target, { rules, rulesGap }: Hos
  * Checks whether a rule is the final deny of an allowlist, meaning that it closes a port but some stores still get
  * through.
  */
-function isAllowlist({ units = [], vitals }: TikvPicture, { scope, connections }: RuleFinding): boolean {
+function isAllowlist({ units = [], vitals }: TikvState, { scope, connections }: RuleFinding): boolean {
   const hostOf = (name: Target) => units.find((unit) => unit.node === name)?.host;
   const targets = new Set(connections.map(({ to }) => hostOf(to)));
   const sources = new Set(connections.map(({ from }) => hostOf(from)));
@@ -77,7 +77,7 @@ function isAllowlist({ units = [], vitals }: TikvPicture, { scope, connections }
 }
 
 /** Blames a queue only while it is delaying packets and the host's round trips are worse than those of other hosts. */
-function checkQueues(picture: TikvPicture, node: Target, { queues, rulesGap }: HostTraffic): ObstacleCheck {
+function checkQueues(picture: TikvState, node: Target, { queues, rulesGap }: HostTraffic): ObstacleCheck {
   if (queues === null) return { obstacles: [], doubt: `the queues on the host of ${node} could not be read` };
   const way = wayOf(picture, node);
   const isHarmed = way !== null && (way.isSlow || way.isLossy);
@@ -104,7 +104,7 @@ function checkQueues(picture: TikvPicture, node: Target, { queues, rulesGap }: H
 }
 
 /** Returns the host faults of one kind, on any host, that affect a node. Those on its own host come first. */
-export function listObstaclesAgainst(picture: TikvPicture, node: Target, kind: ObstacleKind): readonly Obstacle[] {
+export function listObstaclesAgainst(picture: TikvState, node: Target, kind: ObstacleKind): readonly Obstacle[] {
   const { units = [] } = picture;
   const ownHost = units.find((unit) => unit.node === node)?.host;
   const otherHosts = new Map(units.flatMap((unit) => (unit.host === ownHost ? [] : [[unit.host, unit.node] as const])));
@@ -117,7 +117,7 @@ export function listObstaclesAgainst(picture: TikvPicture, node: Target, kind: O
  * Returns the node whose host to inspect for faults that affect this node. Prefers a host with a confirmed fault, then
  * one with a rule that may apply.
  */
-export function whereObstructed(picture: TikvPicture, node: Target): Target {
+export function whereObstructed(picture: TikvState, node: Target): Target {
   const [shown] = OBSTACLE_KINDS.flatMap((kind) => listObstaclesAgainst(picture, node, kind));
   if (shown) return shown.node;
   const mayApply = (at: Target) =>
@@ -131,7 +131,7 @@ export function whereObstructed(picture: TikvPicture, node: Target): Target {
 const MAX_LISTED = 40;
 
 /** Returns one line about the rules and queues that harm or may harm traffic, or no line if there are none. */
-export function summariseObstacles(picture: TikvPicture): readonly string[] {
+export function summariseObstacles(picture: TikvState): readonly string[] {
   const nodes = [...new Map(picture.units?.map(({ host, node }) => [host, node])).values()];
   const parts = nodes.flatMap((node) => {
     const found = OBSTACLE_KINDS.flatMap((kind) => checkObstacles(picture, node, kind).obstacles);

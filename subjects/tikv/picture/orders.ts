@@ -1,6 +1,6 @@
 import type { Reading } from '../../../src/domain/monitor/reading.js';
 import { isUnavailable } from '../../../src/domain/monitor/reading.js';
-import type { Scheduling, TikvPicture } from '../picture.js';
+import type { Scheduling, TikvState } from '../picture.js';
 import { storeInHand } from './maintenance.js';
 
 /** Schedulers that operators add temporarily. PD has none of them by default. */
@@ -13,7 +13,7 @@ export const foreignSchedulers = ({ schedulers }: Scheduling): readonly string[]
   schedulers.known ? schedulers.value.filter((name) => ADDED_BY_HAND.test(name)) : null;
 
 /** Returns the manually added schedulers, excluding an eviction that belongs to a restart in progress. */
-export function forgottenSchedulers(picture: TikvPicture): readonly string[] | null {
+export function forgottenSchedulers(picture: TikvState): readonly string[] | null {
   const isInHand = storeInHand(picture) !== null;
   return (
     foreignSchedulers(picture.vitals.scheduling)?.filter((name) => !isInHand || !name.startsWith('evict-leader')) ??
@@ -56,7 +56,7 @@ export type Brake =
     };
 
 /** Lists the scheduling blockers. Returns `null` if none were found but part of the configuration could not be read. */
-export function brakesIn(picture: TikvPicture): readonly Brake[] | null {
+export function brakesIn(picture: TikvState): readonly Brake[] | null {
   const { paused, limits } = picture.vitals.scheduling;
   const brakes: readonly Brake[] = [
     ...(paused.known ? paused.value.map((scheduler) => ({ kind: 'paused' as const, scheduler })) : []),
@@ -95,12 +95,12 @@ export function limitOf({ limits }: Scheduling, name: LimitName): number | null 
 }
 
 /** Returns a store's limit in peers per minute, or `null` if PD did not report it. */
-export function storeLimitOf(picture: TikvPicture, store: string, name: StoreLimitName): number | null {
+export function storeLimitOf(picture: TikvState, store: string, name: StoreLimitName): number | null {
   const id = idsOf(picture).find((one) => one.name === store)?.id;
   return id === undefined ? null : rateOf(picture, id, name);
 }
 
-function rateOf({ vitals: { scheduling } }: TikvPicture, id: string, name: StoreLimitName): number | null {
+function rateOf({ vitals: { scheduling } }: TikvState, id: string, name: StoreLimitName): number | null {
   const { limits } = scheduling;
   return (limits.known && limits.value.stores[id]?.[name]) || null;
 }
@@ -112,7 +112,7 @@ function limitsAtZero(scheduling: Scheduling): Brake[] {
   return names.filter((name) => limitOf(scheduling, name) === 0).map((limit) => ({ kind: 'limit', limit }));
 }
 
-function strangledStores(picture: TikvPicture): Brake[] {
+function strangledStores(picture: TikvState): Brake[] {
   return idsOf(picture).flatMap(({ name: store, id }) =>
     STORE_LIMITS.flatMap((limit): Brake[] => {
       const rate = rateOf(picture, id, limit);
@@ -121,10 +121,10 @@ function strangledStores(picture: TikvPicture): Brake[] {
   );
 }
 
-const weightless = ({ vitals }: TikvPicture): Brake[] =>
+const weightless = ({ vitals }: TikvState): Brake[] =>
   vitals.stores.flatMap(({ name: store, pd }): Brake[] =>
     pd.known && pd.value?.weights?.leader === 0 ? [{ kind: 'leader-weight', store }] : [],
   );
 
-const idsOf = ({ vitals }: TikvPicture) =>
+const idsOf = ({ vitals }: TikvState) =>
   vitals.stores.flatMap(({ name, pd }) => (pd.known && pd.value ? [{ name, id: pd.value.id }] : []));

@@ -1,5 +1,5 @@
 import { ageWords } from '../../shared/verdicts/age.js';
-import type { PdLeadership, PdStore, Store, TikvPicture } from '../picture.js';
+import type { PdLeadership, PdStore, Store, TikvState } from '../picture.js';
 import { ageIn, doesAnswer, timesOf } from './look-up.js';
 
 /** PD's view of a store, corrected for what PD cannot know yet. */
@@ -16,7 +16,7 @@ export type PdOpinion =
  * with heartbeats minutes old, until it hears from each. Silence is therefore counted from the takeover, and the result
  * is unknown until a store could have become Disconnected under this leader.
  */
-export function pdOpinionOf(picture: TikvPicture, { pd }: Store): PdOpinion {
+export function pdOpinionOf(picture: TikvState, { pd }: Store): PdOpinion {
   if (!pd.known) return { kind: 'unknown', why: `PD unreadable: ${pd.reason}` };
   if (pd.value === null) return { kind: 'unlisted' };
   const blindness = isSilent(pd.value) ? blindnessOf(picture, pd.value) : null;
@@ -26,7 +26,7 @@ export function pdOpinionOf(picture: TikvPicture, { pd }: Store): PdOpinion {
 }
 
 /** Checks that the store is `Up` and that its last heartbeat is within PD's Disconnected threshold. */
-export function isFreshlyUp(picture: TikvPicture, opinion: PdOpinion): boolean {
+export function isFreshlyUp(picture: TikvState, opinion: PdOpinion): boolean {
   if (opinion.kind !== 'listed' || opinion.store.state !== 'Up') return false;
   return opinion.silentMs !== null && opinion.silentMs <= timesOf(picture).disconnectedMs;
 }
@@ -34,7 +34,7 @@ export function isFreshlyUp(picture: TikvPicture, opinion: PdOpinion): boolean {
 /**
  * Checks whether the store is not responding to Medic's own client, or PD has had no heartbeat from it for a long time.
  */
-export function isLost(picture: TikvPicture, store: Store): boolean {
+export function isLost(picture: TikvState, store: Store): boolean {
   if (store.reach.known && !doesAnswer(store.reach.value)) return true;
   const opinion = pdOpinionOf(picture, store);
   if (opinion.kind !== 'listed') return false;
@@ -44,7 +44,7 @@ export function isLost(picture: TikvPicture, store: Store): boolean {
 }
 
 /** Returns the reason why the PD leader's information may still be incomplete, or `null` if it can be trusted. */
-export function youthOfLeader(picture: TikvPicture, withinMs: number): string | null {
+export function youthOfLeader(picture: TikvState, withinMs: number): string | null {
   const { leadership } = picture.vitals;
   if (!leadership.known) return `PD unreadable: ${leadership.reason}`;
   const { leader, etcdLeader, seenBy, seenSince } = leadership.value;
@@ -55,7 +55,7 @@ export function youthOfLeader(picture: TikvPicture, withinMs: number): string | 
 
 const isSilent = ({ state }: PdStore): boolean => state === 'Disconnected' || state === 'Down';
 
-function blindnessOf(picture: TikvPicture, store: PdStore): string | null {
+function blindnessOf(picture: TikvState, store: PdStore): string | null {
   const { leadership } = picture.vitals;
   if (!leadership.known) return `PD unreadable: ${leadership.reason}`;
   if (store.lastHeartbeat === null) return firstHeartbeatNotDue(picture, store);
@@ -75,7 +75,7 @@ function hasHeardOf({ seenSince, seenBy }: PdLeadership, { lastHeartbeat, slowSc
 }
 
 /** A store sends its first heartbeat one interval after it registers. Until then PD reports it as Down. */
-function firstHeartbeatNotDue(picture: TikvPicture, { startedAt }: PdStore): string | null {
+function firstHeartbeatNotDue(picture: TikvState, { startedAt }: PdStore): string | null {
   if (startedAt === null) return null;
   const sinceStart = ageIn(picture, startedAt);
   if (sinceStart > 2 * timesOf(picture).storeHeartbeatMs) return null;

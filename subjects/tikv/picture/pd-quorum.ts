@@ -1,15 +1,15 @@
-import type { PdMember, TikvPicture } from '../picture.js';
+import type { PdMember, TikvState } from '../picture.js';
 import { reachWords } from './words.js';
 
 /** Returns the voters of the PD group and the number needed for a majority. */
-export function pdMajority({ vitals }: TikvPicture): { readonly voters: readonly string[]; readonly need: number } {
+export function pdMajority({ vitals }: TikvState): { readonly voters: readonly string[]; readonly need: number } {
   const { leadership, pd } = vitals;
   const voters = leadership.known ? leadership.value.members : pd.map(({ name }) => name);
   return { voters, need: Math.floor(voters.length / 2) + 1 };
 }
 
 /** Members whose etcd sees a quorum. */
-export const membersInQuorum = ({ vitals }: TikvPicture): readonly PdMember[] =>
+export const membersInQuorum = ({ vitals }: TikvState): readonly PdMember[] =>
   vitals.pd.filter(({ quorum }) => quorum.known && quorum.value.healthy);
 
 /** Describes a member's state, for example `pd-0 connection refused` or `pd-2 RAFT NO LEADER`. */

@@ -1,10 +1,10 @@
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { Instant } from '../../../src/domain/ids.js';
 import type { Verdict } from '../../../src/domain/monitor/reading.js';
-import type { Group, Member, QuorumPicture } from '../../../src/policy/quorum-picture.js';
+import type { Group, Member, QuorumState } from '../../../src/policy/quorum-picture.js';
 import { statusWords } from '../../shared/processes/status.js';
 import { ageWords } from '../../shared/verdicts/age.js';
-import type { PdMember, PlacedRegion, Store, TikvPicture } from '../picture.js';
+import type { PdMember, PlacedRegion, Store, TikvState } from '../picture.js';
 import { isTiFlashStore } from './engine.js';
 import { doesAnswer, timesOf } from './look-up.js';
 import { type PdOpinion, pdOpinionOf, youthOfLeader } from './pd-opinion.js';
@@ -12,7 +12,7 @@ import { memberWords, pdMajority } from './pd-quorum.js';
 import { reachWords } from './words.js';
 
 /** Builds the groups and members for the quorum check. There is one group per region and one for PD itself. */
-export function quorumPictureOf(picture: TikvPicture): QuorumPicture {
+export function buildQuorumState(picture: TikvState): QuorumState {
   const { placement, vitals } = picture;
   const regions = placement.known ? placement.value.regions : [];
   return {
@@ -28,7 +28,7 @@ export function quorumPictureOf(picture: TikvPicture): QuorumPicture {
 }
 
 /** Describes the regions that were not listed, which are either verified by counts or unknown. */
-function otherGroups(picture: TikvPicture): Pick<QuorumPicture, 'alike' | 'unlisted'> {
+function otherGroups(picture: TikvState): Pick<QuorumState, 'alike' | 'unlisted'> {
   const { placement, vitals } = picture;
   const stores = vitals.stores.filter((store) => !isTiFlashStore(store)).map(({ name }) => name);
   const unlisted = (why: string, of = stores) => ({ unlisted: { of, why } });
@@ -46,7 +46,7 @@ function otherGroups(picture: TikvPicture): Pick<QuorumPicture, 'alike' | 'unlis
   );
 }
 
-function pdGroup(picture: TikvPicture): Group {
+function pdGroup(picture: TikvState): Group {
   return { id: 'pd', ...pdMajority(picture), behind: [] };
 }
 
@@ -60,7 +60,7 @@ function regionGroup({ id, voters, pending, down }: PlacedRegion): Group {
   };
 }
 
-function storeMember(picture: TikvPicture, store: Store): Member {
+function storeMember(picture: TikvState, store: Store): Member {
   const opinion = pdOpinionOf(picture, store);
   return {
     id: store.name,
@@ -76,7 +76,7 @@ function storeMember(picture: TikvPicture, store: Store): Member {
  * store as Up for a while, so `no` requires agreement from any two of PD, Medic's own client and the host. Anything
  * else is unknown.
  */
-function isStoreAlive(picture: TikvPicture, { reach, witness }: Store, opinion: PdOpinion): Verdict {
+function isStoreAlive(picture: TikvState, { reach, witness }: Store, opinion: PdOpinion): Verdict {
   if (opinion.kind === 'unknown' || !witness.known) return 'unknown';
   const runs = witness.value.state === 'running';
   const isHeard = opinion.kind === 'listed' && opinion.store.state === 'Up' && !isOverdue(picture, opinion);
@@ -85,7 +85,7 @@ function isStoreAlive(picture: TikvPicture, { reach, witness }: Store, opinion: 
   return [!runs, !isHeard, isDeaf].filter(Boolean).length >= 2 ? 'no' : 'unknown';
 }
 
-function storeTrouble(picture: TikvPicture, { name, reach, witness }: Store, opinion: PdOpinion): string | null {
+function storeTrouble(picture: TikvState, { name, reach, witness }: Store, opinion: PdOpinion): string | null {
   if (witness.known && witness.value.state !== 'running') return `${name} ${statusWords(witness.value)}`;
   if (reach.known && !doesAnswer(reach.value)) return `${name} does not answer (${reachWords(reach.value)})`;
   if (opinion.kind === 'unknown') return null;
@@ -96,7 +96,7 @@ function storeTrouble(picture: TikvPicture, { name, reach, witness }: Store, opi
 }
 
 /** Checks whether a heartbeat has been missed, allowing half an interval for delays. */
-function isOverdue(picture: TikvPicture, { silentMs }: Extract<PdOpinion, { kind: 'listed' }>): boolean {
+function isOverdue(picture: TikvState, { silentMs }: Extract<PdOpinion, { kind: 'listed' }>): boolean {
   return silentMs === null || silentMs > 1.5 * timesOf(picture).storeHeartbeatMs;
 }
 
@@ -122,9 +122,9 @@ function pdTrouble(member: PdMember): string | null {
  * Returns the reason why PD's data is unreliable: its leader is too new to know about pending peers, or no member
  * responds.
  */
-const gapOf = (picture: TikvPicture): string | null => youthOfLeader(picture, timesOf(picture).regionHeartbeatMs);
+const gapOf = (picture: TikvState): string | null => youthOfLeader(picture, timesOf(picture).regionHeartbeatMs);
 
-function oldestFact({ at, placement, vitals }: TikvPicture): Instant {
+function oldestFact({ at, placement, vitals }: TikvState): Instant {
   const facts = [placement, vitals.leadership, ...vitals.stores.flatMap(({ pd, witness }) => [pd, witness])];
   return [at, ...facts.map(({ observedAt }) => observedAt)].sort()[0] ?? at;
 }

@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { isFarBehind } from '../../shared/host-diagnostics/round-trips.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 import { membersOf } from './members.js';
 import { hostStateOf } from './volumes.js';
 
@@ -18,7 +18,7 @@ const LOSSY = 0.4;
 const TIMES_OTHERS = 3;
 
 /** By the kernels of the hosts, which a busy process does not delay; `null`: too few of them tell. */
-export function wayOf(picture: TikvPicture, node: Target): Way | null {
+export function wayOf(picture: TikvState, node: Target): Way | null {
   const host = picture.units?.find((unit) => unit.node === node)?.host;
   const own = hostStateOf(picture, node)?.roundTrips;
   const others = Object.entries(picture.hosts ?? {}).flatMap(([name, state]) =>
@@ -57,7 +57,7 @@ export interface Cut {
  * With whom a node cannot talk, and in which direction: who is called and whose answer does not arrive there sends in vain; where
  * neither hears a call, nothing gets through at all.
  */
-export function cutsOf(picture: TikvPicture, node: Target): readonly Cut[] {
+export function cutsOf(picture: TikvState, node: Target): readonly Cut[] {
   const members = membersOf(picture);
   const addressOf = (name: Target) => members.find((member) => member.name === name)?.address;
   const hears = (from: Target, to: Target) =>
@@ -81,7 +81,7 @@ export interface Waiting {
 const STARVED = 60;
 
 /** `null`: the host does not count it. */
-export function waitingOf(picture: TikvPicture, node: Target): Waiting | null {
+export function waitingOf(picture: TikvState, node: Target): Waiting | null {
   const shares = (picture.units ?? []).flatMap((unit) => {
     const waiting = hostStateOf(picture, unit.node)?.waiting;
     return waiting ? [{ node: unit.node, percent: waiting[unit.name] ?? 0 }] : [];

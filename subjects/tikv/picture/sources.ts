@@ -1,9 +1,9 @@
 import type { MissingSource } from '../../../src/subject/protocol.js';
 import { missingOnNodes, missingSource } from '../../shared/verdicts/missing-sources.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 
 /** Lists the sources of a TiKV cluster that gave no data, the most important first. */
-export function listMissingTikvSources({ vitals }: TikvPicture): readonly MissingSource[] {
+export function listMissingTikvSources({ vitals }: TikvState): readonly MissingSource[] {
   const { leadership, pd, stores, regions, scheduling, probe } = vitals;
   const fromPd = leadership.known
     ? [

@@ -1,7 +1,7 @@
 import { factOf, isUnavailable, type Reading } from '../../../src/domain/monitor/reading.js';
 import { statusWords } from '../../shared/processes/status.js';
 import { ageWords } from '../../shared/verdicts/age.js';
-import type { ScoreRise, Store, TikvPicture } from '../picture.js';
+import type { ScoreRise, Store, TikvState } from '../picture.js';
 import { clientsLine } from './clients.js';
 import { doesAnswer } from './look-up.js';
 import { mixedVersions } from './maintenance.js';
@@ -16,7 +16,7 @@ import { reachWords, regionsHave } from './words.js';
 const MOST_STORES = 6;
 
 /** Summarises the cluster state in a few lines. The first is the headline. */
-export function summaryOf(picture: TikvPicture): readonly string[] {
+export function summaryOf(picture: TikvState): readonly string[] {
   const troubled = picture.vitals.stores.filter((store) => !isInOrder(picture, store) && !isOnlyUntold(picture, store));
   return [
     headline(picture),
@@ -31,7 +31,7 @@ export function summaryOf(picture: TikvPicture): readonly string[] {
   ];
 }
 
-function headline(picture: TikvPicture): string {
+function headline(picture: TikvState): string {
   const { pendingPeer } = picture.vitals.regions;
   const pending = pendingPeer.known ? pendingPeer.value : 0;
   const extra = pending > 0 ? `, ${regionsHave(pending)} a pending peer` : '';
@@ -39,7 +39,7 @@ function headline(picture: TikvPicture): string {
 }
 
 /** What PD does not tell is not known to be down: `2 of 4 stores Up, 2 unknown`. */
-function storesWord(picture: TikvPicture): string {
+function storesWord(picture: TikvState): string {
   const { stores } = picture.vitals;
   const unknown = stores.filter((store) => stateOf(picture, store) === 'unknown').length;
   if (unknown > 0 && unknown === stores.length) return `state of ${unknown} stores unknown`;
@@ -50,7 +50,7 @@ function storesWord(picture: TikvPicture): string {
   return `${up.length} of ${stores.length} stores Up${doubt}${unknown > 0 ? `, ${unknown} unknown` : ''}`;
 }
 
-function pdWord(picture: TikvPicture): string {
+function pdWord(picture: TikvState): string {
   if (picture.vitals.clusterIdChange) return 'PD has another cluster ID';
   const { leadership } = picture.vitals;
   const { voters, need } = pdMajority(picture);
@@ -61,7 +61,7 @@ function pdWord(picture: TikvPicture): string {
   return count === voters.length ? 'PD ok' : `PD ${count} of ${voters.length}`;
 }
 
-const isInOrder = (picture: TikvPicture, store: Store): boolean =>
+const isInOrder = (picture: TikvState, store: Store): boolean =>
   runsAndAnswers(store) && stateOf(picture, store) === 'Up';
 
 /** As far as we may look. */
@@ -71,23 +71,23 @@ function runsAndAnswers(store: Store): boolean {
 }
 
 /** It runs and answers, and PD tells nothing of any store: one line says so of all. */
-function isOnlyUntold(picture: TikvPicture, store: Store): boolean {
+function isOnlyUntold(picture: TikvState, store: Store): boolean {
   return !picture.vitals.leadership.known && !store.pd.known && runsAndAnswers(store);
 }
 
-function stateOf(picture: TikvPicture, store: Store): string {
+function stateOf(picture: TikvState, store: Store): string {
   const opinion = pdOpinionOf(picture, store);
   if (opinion.kind !== 'listed') return opinion.kind;
   return opinion.store.state;
 }
 
-function storeLine(picture: TikvPicture, store: Store): string {
+function storeLine(picture: TikvState, store: Store): string {
   const port = wordsOf(store.reach, reachWords);
   const host = wordsOf(store.witness, statusWords);
   return `${store.name}: ${opinionWords(picture, store)}; status port: ${port}; host: ${host}`;
 }
 
-function opinionWords(picture: TikvPicture, store: Store): string {
+function opinionWords(picture: TikvState, store: Store): string {
   const opinion = pdOpinionOf(picture, store);
   // Why PD cannot be read stands in its own line.
   if (opinion.kind === 'unknown') return `PD's opinion unknown${store.pd.known ? ` (${opinion.why})` : ''}`;
@@ -97,13 +97,13 @@ function opinionWords(picture: TikvPicture, store: Store): string {
   return `PD says ${state}, ${age}, ${leaders} leaders, ${pendingPeers} pending peers`;
 }
 
-function pdLine(picture: TikvPicture): string {
+function pdLine(picture: TikvState): string {
   const { leadership, pd } = picture.vitals;
   const leader = leadership.known ? `leader ${leadership.value.leader ?? 'none'}` : `unreadable: ${leadership.reason}`;
   return `PD: ${leader}; ${pd.map(memberWords).join(', ')}`;
 }
 
-function regionsLine({ vitals: { regions, leadership } }: TikvPicture): string {
+function regionsLine({ vitals: { regions, leadership } }: TikvState): string {
   const { total, withLeader, pendingPeer, downPeer, missingPeer } = regions;
   if (![total, withLeader, pendingPeer, downPeer, missingPeer].some(({ known }) => known))
     return `regions: unknown${leadership.known ? ` (${total.known ? '' : total.reason})` : ''}`;
@@ -118,7 +118,7 @@ function regionsLine({ vitals: { regions, leadership } }: TikvPicture): string {
 const ALIKE = 3;
 
 /** `leaders: tikv-2 0, 6 each on 3 others` */
-function leadersLine(picture: TikvPicture): string {
+function leadersLine(picture: TikvState): string {
   const { stores, leadership } = picture.vitals;
   if (!leadership.known && stores.every(({ pd }) => !pd.known)) {
     const answering = stores.filter((store) => store.reach.known && runsAndAnswers(store)).length;
@@ -138,7 +138,7 @@ function leadersLine(picture: TikvPicture): string {
   return `leaders: ${[...named.slice(0, 2 * MOST_STORES), ...(alike === null ? [] : [rest])].join(', ')}`;
 }
 
-function probeLine(picture: TikvPicture): string {
+function probeLine(picture: TikvState): string {
   const { probe } = picture.vitals;
   const clients = clientsLine(picture);
   if (clients !== null) return clients;
@@ -150,7 +150,7 @@ function probeLine(picture: TikvPicture): string {
 }
 
 /** What cannot be looked at, whatever happens: a reasoner must not wait for it. */
-function closedLine({ vitals: { stores } }: TikvPicture): readonly string[] {
+function closedLine({ vitals: { stores } }: TikvState): readonly string[] {
   const closed = stores.filter(({ reach }) => isUnavailable(reach)).length;
   const hidden = stores.filter(({ witness }) => isUnavailable(witness)).map(({ name }) => name);
   const some = hidden.length < stores.length ? ` of ${hidden.slice(0, 2 * MOST_STORES).join(', ')}` : '';
@@ -162,7 +162,7 @@ function closedLine({ vitals: { stores } }: TikvPicture): readonly string[] {
 }
 
 /** What only watching tells, and what PD was told; no line when there is nothing of it. */
-function signsLine(picture: TikvPicture): readonly string[] {
+function signsLine(picture: TikvState): readonly string[] {
   const { scheduling, stores, trends } = picture.vitals;
   const rises = (factOf(trends.rises) ?? []).filter(({ fellAt }) => fellAt === null);
   const drained = stores.filter(({ name }) => isDrained(picture, name)).map(({ name }) => `leaders left ${name}`);

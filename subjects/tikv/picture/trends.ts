@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
-import type { AnswerTimes, ScoreRise, TikvPicture } from '../picture.js';
+import type { AnswerTimes, ScoreRise, TikvState } from '../picture.js';
 import { PROFILES } from '../profiles.js';
 import { ageIn, storeNamed, timesOf } from './look-up.js';
 import { isFreshlyUp, pdOpinionOf } from './pd-opinion.js';
@@ -20,7 +20,7 @@ export interface NetworkTrouble {
 }
 
 /** Network scores that rose between this store and others. */
-export function networkTroubleOf(picture: TikvPicture, store: Target): Reading<NetworkTrouble> {
+export function networkTroubleOf(picture: TikvState, store: Target): Reading<NetworkTrouble> {
   const { networkScore } = PROFILES[picture.profile].remark;
   return mapReading(picture.vitals.trends.rises, (rises) => {
     const network = rises.filter(({ kind, fellAt }) => kind === 'network' && fellAt === null);
@@ -41,7 +41,7 @@ export function networkTroubleOf(picture: TikvPicture, store: Target): Reading<N
  * The rise of PD's slow_score of this store, which its own disk and processor raise and no network does. It grows by up to
  * the double per round, so that one bad moment lifts a high leftover by a quarter: less than the double means nothing.
  */
-export function slowRiseOf(picture: TikvPicture, store: Target): Reading<ScoreRise | null> {
+export function slowRiseOf(picture: TikvState, store: Target): Reading<ScoreRise | null> {
   const { slowScore } = PROFILES[picture.profile].remark;
   return mapReading(
     picture.vitals.trends.rises,
@@ -65,7 +65,7 @@ export interface SlowLinks {
  * In the trouble of one store the others look slow to it, too, so the one with the most slow links is named, and what it explains
  * is no trouble of the others. Of a pair it is the one that was complained about first, which does not change.
  */
-export function slowLinksIn({ profile, vitals: { trends } }: TikvPicture): Reading<readonly SlowLinks[]> {
+export function slowLinksIn({ profile, vitals: { trends } }: TikvState): Reading<readonly SlowLinks[]> {
   const { networkScore } = PROFILES[profile].remark;
   return mapReading(trends.rises, (rises) => {
     let left = rises.filter(({ kind, fellAt }) => kind === 'network' && fellAt === null);
@@ -98,7 +98,7 @@ const byWeight = (a: Weighed, b: Weighed): number =>
   b.to.length - a.to.length || Number(a.blamedAt > b.blamedAt) - Number(a.blamedAt < b.blamedAt);
 
 /** The store that most others find slow, when at least two do: in its trouble they look slow to it, too. */
-export function mostBlamed(picture: TikvPicture): Target | null {
+export function mostBlamed(picture: TikvState): Target | null {
   const blamed = picture.vitals.stores.map(({ name }) => {
     const trouble = networkTroubleOf(picture, name);
     return { name, count: trouble.known && trouble.value.isSlow ? trouble.value.about.length : 0 };
@@ -115,7 +115,7 @@ export interface LeaderLoss {
   readonly isLoss: boolean;
 }
 
-export function leaderLossOf(picture: TikvPicture, name: Target): Reading<LeaderLoss> | null {
+export function leaderLossOf(picture: TikvState, name: Target): Reading<LeaderLoss> | null {
   const store = storeNamed(picture, name);
   if (!store?.pd.known || store.pd.value === null) return null;
   const now = store.pd.value.leaders;
@@ -127,7 +127,7 @@ export function leaderLossOf(picture: TikvPicture, name: Target): Reading<Leader
 }
 
 /** Lost its leaders although PD hears of it and its process runs. A restart in that time explains the loss. */
-export function isDrained(picture: TikvPicture, name: Target): boolean {
+export function isDrained(picture: TikvState, name: Target): boolean {
   const store = storeNamed(picture, name);
   const loss = leaderLossOf(picture, name);
   if (!store?.witness.known || store.witness.value.state !== 'running' || !loss?.known) return false;
@@ -136,13 +136,13 @@ export function isDrained(picture: TikvPicture, name: Target): boolean {
 }
 
 /** How long the status port has answered nothing; 0 when it answers. */
-export function deafMs(picture: TikvPicture, name: Target): number {
+export function deafMs(picture: TikvState, name: Target): number {
   const since = picture.vitals.trends.deafSince[name];
   return since === undefined ? 0 : ageIn(picture, since);
 }
 
 /** How long the client port has been known not to take connections; 0 when it does or was not tried. */
-export function shutMs(picture: TikvPicture, name: Target): number {
+export function shutMs(picture: TikvState, name: Target): number {
   const since = picture.vitals.trends.shutSince[name];
   return since === undefined ? 0 : ageIn(picture, since);
 }
@@ -151,7 +151,7 @@ export function shutMs(picture: TikvPicture, name: Target): number {
  * Even its quickest answer takes much longer than it used to, and than those of most others: else it is the way from here, or all are
  * busy. A store that is far away always was.
  */
-export function slowAnswersOf({ profile, vitals: { trends } }: TikvPicture, name: Target): AnswerTimes | null {
+export function slowAnswersOf({ profile, vitals: { trends } }: TikvState, name: Target): AnswerTimes | null {
   const { storeP50Ms, slowerThanOthers } = PROFILES[profile].remark;
   const { [name]: own, ...others } = trends.answers ?? {};
   if (!own) return null;
@@ -170,7 +170,7 @@ export interface Service {
 }
 
 /** `null`: too few stores served anything lately to compare. */
-export function serviceOf({ profile, vitals: { probe } }: TikvPicture, name: Target): Service | null {
+export function serviceOf({ profile, vitals: { probe } }: TikvState, name: Target): Service | null {
   if (!probe.known) return null;
   const { [name]: p50Ms, ...others } = probe.value.byStore;
   const times = Object.values(others).sort((a, b) => a - b);

@@ -1,10 +1,10 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { fullVolume, type HostState } from '../../shared/host-diagnostics/state.js';
 import { ASIDE, type StrayFile, type Volume } from '../../shared/host-diagnostics/volume.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 
 /** What the host of a node tells; `null`: it cannot be asked. */
-export function hostStateOf(picture: TikvPicture, node: Target): HostState | null {
+export function hostStateOf(picture: TikvState, node: Target): HostState | null {
   const unit = picture.units?.find((one) => one.node === node);
   const state = unit && picture.hosts?.[unit.host];
   return state?.known ? state.value : null;
@@ -12,7 +12,7 @@ export function hostStateOf(picture: TikvPicture, node: Target): HostState | nul
 
 /** The host of a node whose data fills a volume nearly; `null`: it does not, or nobody tells. */
 export function hostWithFullVolume(
-  picture: TikvPicture,
+  picture: TikvState,
   node: Target,
 ): { readonly name: string; readonly volume: Volume } | null {
   const name = picture.units?.find((one) => one.node === node)?.host;
@@ -22,7 +22,7 @@ export function hostWithFullVolume(
 }
 
 /** Files that filled it and are no data, and for which there is space elsewhere on the host. */
-export function straysOf(picture: TikvPicture, node: Target): readonly StrayFile[] {
+export function straysOf(picture: TikvState, node: Target): readonly StrayFile[] {
   const state = hostStateOf(picture, node);
   const full = state && fullVolume(state);
   if (!state || !full) return [];

@@ -5,11 +5,11 @@ import type { LogEnd } from '../../shared/processes/manager.js';
 import type { ProcessStatus } from '../../shared/processes/status.js';
 import { type Told, toldLog, toldStatus, toldStatuses } from '../../shared/processes/told.js';
 import { reachFromWords } from '../picture/words.js';
-import type { Reach, TikvPicture } from '../picture.js';
+import type { Reach, TikvState } from '../picture.js';
 import { managerOf, processOf } from '../processes.js';
 import { askStatusPort } from '../services.js';
 
-type TikvFacts = Facts<TikvPicture>;
+type TikvFacts = Facts<TikvState>;
 
 /** Returns one node's process status as reported by its host. */
 export const toldByHost = (facts: TikvFacts, node: Target): Told<ProcessStatus> =>

@@ -5,12 +5,12 @@ import { statusWords } from '../../shared/processes/status.js';
 import type { Told } from '../../shared/processes/told.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
 import { settingsOf, settingWords } from '../picture/settings.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 import { processOf } from '../processes.js';
 import { logOf, toldByHost } from './answers.js';
 import { putBack } from './cures.js';
 
-type TikvFacts = Facts<TikvPicture>;
+type TikvFacts = Facts<TikvState>;
 
 /** The last line of its log that is an error, with what it says. */
 export function lastWords(facts: TikvFacts, node: Target): Told<string> {
@@ -29,7 +29,7 @@ const MESSAGE = /\[(?:FATAL|ERROR)\] \[[^\]]*\] \[("(?:[^"\\]|\\.)*"|[^\]]*)\]/;
 const MOST_SAID = 200;
 
 /** Started again it would only die again: a person has to change what ends it. */
-export function crashLoop(node: Target, picture: TikvPicture): Suspect<TikvPicture> {
+export function crashLoop(node: Target, picture: TikvState): Suspect<TikvState> {
   const { status, log } = processOf(picture, node);
   const settings = settingsOf(picture, node);
   return {

@@ -1,6 +1,6 @@
 import { type Call, callBytes } from '../../../src/domain/diagnosis/query.js';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 import { RULES } from '../rules.js';
 import { askPdForSchedulers, askPdMembers } from '../services.js';
 
@@ -8,7 +8,7 @@ import { askPdForSchedulers, askPdMembers } from '../services.js';
  * `Subject.firstLooks`: what tells the suspects of the first rule that matches apart, then who leads PD and what it is told to
  * schedule, each once.
  */
-export function firstLooks(violations: readonly Violation[], picture: TikvPicture): readonly Call[] {
+export function firstLooks(violations: readonly Violation[], picture: TikvState): readonly Call[] {
   for (const rule of RULES) {
     const target = rule.matches(violations);
     if (target === null) continue;

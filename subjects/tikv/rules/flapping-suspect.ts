@@ -14,15 +14,15 @@ import { open, refuted, supported, tooEarly, undecided } from '../../shared/verd
 import { timesOf } from '../picture/look-up.js';
 import { deafMs } from '../picture/trends.js';
 import { hostStateOf } from '../picture/volumes.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 import { PROGRAMS } from '../processes.js';
 
 /** The link that goes on flapping at the host of this node; `undefined`: none does, or nobody can tell. */
-export const flappingLinkOf = (picture: TikvPicture, node: Target): UnsteadyLink | undefined =>
+export const flappingLinkOf = (picture: TikvState, node: Target): UnsteadyLink | undefined =>
   hostStateOf(picture, node)?.links.find(isFlapping);
 
 /** The host of a node loses its network again and again. What takes the interface down there is looked for only then. */
-export function linkFlapping({ node, host, sudo }: Service, picture: TikvPicture): Suspect<TikvPicture> {
+export function linkFlapping({ node, host, sudo }: Service, picture: TikvState): Suspect<TikvState> {
   const look = askHostState({ host, sudo }, PROGRAMS);
   const origin = askWhoResets(host);
   const isFound = flappingLinkOf(picture, node) !== undefined;
@@ -55,19 +55,19 @@ const PATIENCE = 2;
 const HOLDS = 5;
 
 /** A link of that host that was lost so lately that it may go again; `undefined`: none was, or nobody can tell. */
-const unsteadyLinkOf = (picture: TikvPicture, node: Target): UnsteadyLink | undefined =>
+const unsteadyLinkOf = (picture: TikvState, node: Target): UnsteadyLink | undefined =>
   hostStateOf(picture, node)?.links.find((link) => link.steadyS * 1_000 < steadyAfterMs(picture, link));
 
 /** Its link went lately, or may have gone just now: the host does not answer since a moment ago. */
-export const mayFlap = (picture: TikvPicture, node: Target): boolean =>
+export const mayFlap = (picture: TikvState, node: Target): boolean =>
   hostStateOf(picture, node) === null
     ? deafMs(picture, node) < PATIENCE * timesOf(picture).disconnectedMs
     : unsteadyLinkOf(picture, node) !== undefined;
 
-const steadyAfterMs = (picture: TikvPicture, link: UnsteadyLink): number =>
+const steadyAfterMs = (picture: TikvState, link: UnsteadyLink): number =>
   Math.max(HOLDS * timesOf(picture).disconnectedMs, holdsAfterS(link) * 1_000);
 
-function assessSteady({ picture }: Facts<TikvPicture>, node: Target, ids: Assessment['for']): Assessment {
+function assessSteady({ picture }: Facts<TikvState>, node: Target, ids: Assessment['for']): Assessment {
   const links = hostStateOf(picture, node)?.links;
   const { disconnectedMs } = timesOf(picture);
   if (!links)

@@ -3,11 +3,11 @@ import type { DiagnosisRule, Suspect } from '../../../src/subject/protocol.js';
 import { refuted } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
 import { reachOf } from '../picture/look-up.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 import { toldByPort } from './answers.js';
 
 /** A rule that says, where a host would have decided and cannot be asked, what the port alone decides or who has to look. */
-export const fromOutside = (rule: DiagnosisRule<TikvPicture>): DiagnosisRule<TikvPicture> => ({
+export const fromOutside = (rule: DiagnosisRule<TikvState>): DiagnosisRule<TikvState> => ({
   ...rule,
   suspects: (target, picture) => rule.suspects(target, picture).map(withoutHost),
 });
@@ -23,7 +23,7 @@ const LISTENS: readonly CauseName[] = [
   'grpc-paused',
 ];
 
-const withoutHost = (suspect: Suspect<TikvPicture>): Suspect<TikvPicture> => ({
+const withoutHost = (suspect: Suspect<TikvState>): Suspect<TikvState> => ({
   ...suspect,
   assess: (facts) => {
     const assessed = suspect.assess(facts);

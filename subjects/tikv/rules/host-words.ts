@@ -4,10 +4,10 @@ import { refuted, supported, tooEarly } from '../../shared/verdicts/assessment.j
 import type { CauseName } from '../causes.js';
 import { witnessOf } from '../picture/look-up.js';
 import { cutsOf, type Waiting, waitingOf, waitingWords, wayOf, wayWords } from '../picture/round-trips.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 
-type TikvFacts = Facts<TikvPicture>;
-type TikvSuspect = Suspect<TikvPicture>;
+type TikvFacts = Facts<TikvState>;
+type TikvSuspect = Suspect<TikvState>;
 
 /** All of them make a store late or silent while its process runs. */
 const ALIKE: readonly CauseName[] = [
@@ -55,7 +55,7 @@ interface Found {
   readonly because: string;
 }
 
-function foundByHosts(picture: TikvPicture, store: Target): Found | null {
+function foundByHosts(picture: TikvState, store: Target): Found | null {
   const waiting = waitingOf(picture, store);
   if (waiting?.isStarved) return { cause: 'cpu-starved', because: waitingWords(store, waiting) };
   const cuts = cutsOf(picture, store);
@@ -90,7 +90,7 @@ function whileRising({ facts, store, suspect }: Question, fromOutside: Assessmen
 }
 
 /** What was only possible is not, by the measure that would have shown it. */
-function whyNot(picture: TikvPicture, store: Target, { status }: Assessment, cause: string): string | null {
+function whyNot(picture: TikvState, store: Target, { status }: Assessment, cause: string): string | null {
   if (status !== 'open') return null;
   const [way, waiting] = [wayOf(picture, store), waitingOf(picture, store)];
   if (cause === 'link-slow' && way) return wayWords(store, way);

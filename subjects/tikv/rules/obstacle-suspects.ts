@@ -15,11 +15,11 @@ import {
   whereObstructed,
 } from '../picture/obstacles.js';
 import { hostStateOf } from '../picture/volumes.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 import { PROGRAMS } from '../processes.js';
 import { flappingLinkOf, linkFlapping, mayFlap } from './flapping-suspect.js';
 
-type TikvSuspect = Suspect<TikvPicture>;
+type TikvSuspect = Suspect<TikvState>;
 
 /** What such an obstacle looks like from outside. */
 const LIKE_ONE: readonly CauseName[] = ['link-loss', 'peer-link-loss', 'link-slow', 'cpu-starved', 'grpc-paused'];
@@ -27,7 +27,7 @@ const LIKE_ONE: readonly CauseName[] = ['link-loss', 'peer-link-loss', 'link-slo
 /** Where the hosts can be asked, what stands in the way there is suspected; what is found explains what only looks like it. */
 export function withObstacles(
   store: Target,
-  picture: TikvPicture,
+  picture: TikvState,
   suspects: readonly TikvSuspect[],
 ): readonly TikvSuspect[] {
   const node = whereObstructed(picture, store);
@@ -97,7 +97,7 @@ interface Place {
   readonly store: Target;
   /** The node on whose host the obstacle is suspected. */
   readonly node: Target;
-  readonly picture: TikvPicture;
+  readonly picture: TikvState;
   readonly look: ShellCall;
 }
 
@@ -133,7 +133,7 @@ function suspectFor(kind: ObstacleKind, { store, node, picture, look }: Place): 
 
 /** One plan removes all that harms the store, and all that harms the node whose host is blamed. */
 function listForRepair(
-  picture: TikvPicture,
+  picture: TikvState,
   { store, node, kind }: Pick<Place, 'store' | 'node'> & { readonly kind: ObstacleKind },
 ): readonly Obstacle[] {
   const against = listObstaclesAgainst(picture, store, kind);
@@ -142,7 +142,7 @@ function listForRepair(
 }
 
 /** Only connections between members are measured. A firewall may still be why Medic itself cannot reach a running store. */
-function describeOutsideDoubt(picture: TikvPicture, name: Target, kind: ObstacleKind): string | null {
+function describeOutsideDoubt(picture: TikvState, name: Target, kind: ObstacleKind): string | null {
   const store = storeNamed(picture, name);
   if (kind !== 'packet-filter' || !store || !hostStateOf(picture, name)?.traffic?.mayBlockOutsiders) return null;
   if (store.witness.known && store.witness.value.state !== 'running') return null;

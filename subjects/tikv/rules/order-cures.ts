@@ -2,13 +2,13 @@ import type { StepDraft } from '../../../src/domain/approval/proposal.js';
 import type { Target } from '../../../src/domain/ids.js';
 import { isRestorable } from '../actions/schedulers.js';
 import { type Brake, brakesIn, forgottenSchedulers } from '../picture/orders.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 
 /**
  * One step for each scheduler that somebody added, or for each store of it, so that each can be taken back by itself.
  * `null`: one of them could not be put back, or what it holds is not known.
  */
-export function removals(picture: TikvPicture): readonly StepDraft[] | null {
+export function removals(picture: TikvState): readonly StepDraft[] | null {
   const { scheduling } = picture.vitals;
   const foreign = forgottenSchedulers(picture);
   if (foreign === null || !scheduling.held.known) return null;
@@ -21,7 +21,7 @@ export function removals(picture: TikvPicture): readonly StepDraft[] | null {
 const SINGLE_PAUSES = 2;
 
 /** Steps that let PD schedule again. `null`: it is not known what stops it, or only a person may end that. */
-export function brakeSteps(picture: TikvPicture): readonly StepDraft[] | null {
+export function brakeSteps(picture: TikvState): readonly StepDraft[] | null {
   const brakes = brakesIn(picture);
   if (brakes === null || brakes.some(({ kind }) => kind === 'halt')) return null;
   const paused = brakes.flatMap((brake) => (brake.kind === 'paused' ? [brake.scheduler] : []));

@@ -4,16 +4,16 @@ import { IMPORT_WORDS, isImportLike } from '../picture/maintenance.js';
 import { brakesIn, brakeWords, forgottenSchedulers } from '../picture/orders.js';
 import { isFreshlyUp, pdOpinionOf } from '../picture/pd-opinion.js';
 import { leaderLossOf } from '../picture/trends.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 import { askPdForLimits, askPdForPaused, askPdForSchedulers } from '../services.js';
 import { citationOf } from './answers.js';
 import { brakeSteps, removals } from './order-cures.js';
 
-type TikvFacts = Facts<TikvPicture>;
-type TikvSuspect = Suspect<TikvPicture>;
+type TikvFacts = Facts<TikvState>;
+type TikvSuspect = Suspect<TikvState>;
 
 /** What somebody told PD to do or not to do; nothing is broken then, and PD's own answer says so. */
-export function orderSuspects(picture: TikvPicture): readonly TikvSuspect[] {
+export function orderSuspects(picture: TikvState): readonly TikvSuspect[] {
   const [foreign, brakes] = [cureOfForeign(picture), cureOfBrakes(picture)];
   return [
     {
@@ -35,7 +35,7 @@ export function orderSuspects(picture: TikvPicture): readonly TikvSuspect[] {
 }
 
 /** What is paused or strangled beside it belongs to the same order: leaders would not come back. */
-function cureOfForeign(picture: TikvPicture): Cure | null {
+function cureOfForeign(picture: TikvState): Cure | null {
   const steps = removals(picture);
   const brakes = brakeSteps(picture);
   if (steps === null || brakes === null || steps.length === 0) return null;
@@ -48,7 +48,7 @@ function cureOfForeign(picture: TikvPicture): Cure | null {
   };
 }
 
-function cureOfBrakes(picture: TikvPicture): Cure | null {
+function cureOfBrakes(picture: TikvState): Cure | null {
   const steps = brakeSteps(picture);
   // To resume them in the middle of a restore breaks it.
   if (steps === null || steps.length === 0 || isImportLike(picture)) return null;

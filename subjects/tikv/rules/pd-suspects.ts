@@ -11,15 +11,15 @@ import { open, refuted, supported, tooEarly } from '../../shared/verdicts/assess
 import { describeClusterIdChange } from '../picture/cluster-id.js';
 import { doesAnswer, pdNamed, timesOf } from '../picture/look-up.js';
 import { youthOfLeader } from '../picture/pd-opinion.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 import { processOf } from '../processes.js';
 import { askEtcdHealth, askPdMembers } from '../services.js';
 import { citationOf, toldByHost } from './answers.js';
 import { crashLoop } from './crash-loop.js';
 import { resume, startMember } from './cures.js';
 
-type TikvFacts = Facts<TikvPicture>;
-type TikvSuspect = Suspect<TikvPicture>;
+type TikvFacts = Facts<TikvState>;
+type TikvSuspect = Suspect<TikvState>;
 
 /** PD's own memory as the culprit: a new leader knows no store. Time cures it. */
 export function pdStale(): TikvSuspect {
@@ -60,7 +60,7 @@ const RECOVERY_ADVICE =
   "If the cluster was replaced on purpose, delete its file in subjects/ under Medic's home and restart Medic";
 
 /** One member is gone while the others serve. */
-export function memberSuspects(member: Target, picture: TikvPicture): readonly TikvSuspect[] {
+export function memberSuspects(member: Target, picture: TikvState): readonly TikvSuspect[] {
   const { status } = processOf(picture, member);
   return [
     {
@@ -83,7 +83,7 @@ export function memberSuspects(member: Target, picture: TikvPicture): readonly T
   ];
 }
 
-export function memberStopped(member: Target, picture: TikvPicture): TikvSuspect {
+export function memberStopped(member: Target, picture: TikvState): TikvSuspect {
   return {
     cause: { class: 'stopped-by-request', target: member },
     claim: `somebody stopped ${member} on purpose`,

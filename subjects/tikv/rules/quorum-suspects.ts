@@ -5,7 +5,7 @@ import { type ProcessStatus, statusWords } from '../../shared/processes/status.j
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
 import { pdNamed } from '../picture/look-up.js';
 import { membersInQuorum, memberWords, pdMajority } from '../picture/pd-quorum.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 import { processOf } from '../processes.js';
 import { askEtcdHealth } from '../services.js';
 import { toldByHost } from './answers.js';
@@ -13,18 +13,18 @@ import { lastWords } from './crash-loop.js';
 import { bringBack } from './cures.js';
 import { memberStopped } from './pd-suspects.js';
 
-type TikvSuspect = Suspect<TikvPicture>;
+type TikvSuspect = Suspect<TikvState>;
 
 /**
  * Too few members are left to agree: everything that PD says is old, and nothing can be changed through it. Its only
  * rival is that somebody took the members away on purpose, which the host knows.
  */
-export const quorumSuspects = (picture: TikvPicture): readonly TikvSuspect[] => [
+export const quorumSuspects = (picture: TikvState): readonly TikvSuspect[] => [
   quorumLost(picture),
   ...comesBack(picture).map((member) => memberStopped(member, picture)),
 ];
 
-export function quorumLost(picture: TikvPicture): TikvSuspect {
+export function quorumLost(picture: TikvState): TikvSuspect {
   const members = picture.vitals.pd.map(({ name }) => name);
   const cure = cureOf(picture);
   return {
@@ -41,7 +41,7 @@ export function quorumLost(picture: TikvPicture): TikvSuspect {
   };
 }
 
-function assessQuorum(facts: Facts<TikvPicture>, members: readonly Target[]): Assessment {
+function assessQuorum(facts: Facts<TikvState>, members: readonly Target[]): Assessment {
   const { voters, need } = pdMajority(facts.picture);
   const inQuorum = membersInQuorum(facts.picture).length;
   const seen = facts.picture.vitals.pd.map(memberWords).join(', ');
@@ -56,14 +56,14 @@ function assessQuorum(facts: Facts<TikvPicture>, members: readonly Target[]): As
   return open(0.5, `${voters.length - gone.length} PD processes run, yet they see no quorum (${seen})`, grounds);
 }
 
-function goneWords(facts: Facts<TikvPicture>, member: Target, witness: ProcessStatus | null): string {
+function goneWords(facts: Facts<TikvState>, member: Target, witness: ProcessStatus | null): string {
   const crash = witness && crashWords(witness);
   const end = `${member} ${witness ? statusWords(witness) : ''}`;
   return crash ? `${end} (${crash}; ${lastWords(facts, member).value ?? 'its log tells no error'})` : end;
 }
 
 /** Every member that died or was frozen; none when that would not be enough: then a person has to bring back others. */
-function cureOf(picture: TikvPicture): Cure | null {
+function cureOf(picture: TikvState): Cure | null {
   const back = comesBack(picture);
   const running = picture.vitals.pd.filter(({ witness }) => witness.known && witness.value.state === 'running');
   if (back.length === 0 || running.length + back.length < pdMajority(picture).need) return null;
@@ -71,7 +71,7 @@ function cureOf(picture: TikvPicture): Cure | null {
 }
 
 /** Members that nobody took away on purpose, and that a start may bring back. */
-function comesBack(picture: TikvPicture): readonly Target[] {
+function comesBack(picture: TikvState): readonly Target[] {
   return picture.vitals.pd.map(({ name }) => name).filter((name) => isWanted(witnessIn(picture, name)));
 }
 
@@ -79,7 +79,7 @@ const isWanted = (witness: ProcessStatus | null): boolean =>
   witness !== null &&
   (witness.state === 'paused' || (witness.state === 'exited' && !witness.stoppedByRequest && !crashWords(witness)));
 
-function witnessIn(picture: TikvPicture, member: Target): ProcessStatus | null {
+function witnessIn(picture: TikvState, member: Target): ProcessStatus | null {
   const witness = pdNamed(picture, member)?.witness;
   return witness?.known ? witness.value : null;
 }

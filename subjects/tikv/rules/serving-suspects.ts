@@ -10,7 +10,7 @@ import { deletion, isHeard, isLeftBehind } from '../picture/removal.js';
 import { isDrained, leaderLossOf, shutMs } from '../picture/trends.js';
 import { hostWithFullVolume, straysOf } from '../picture/volumes.js';
 import { clientPortWords, reachWords } from '../picture/words.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 import { processOf } from '../processes.js';
 import { PROFILES } from '../profiles.js';
 import { askPdAboutStore, askStatusPort, idInPd } from '../services.js';
@@ -18,11 +18,11 @@ import { citationOf, toldByHost, toldByPort } from './answers.js';
 import { moveAside, takeBack } from './cures.js';
 import { isYoung, youthOf } from './youth.js';
 
-type TikvFacts = Facts<TikvPicture>;
-type TikvSuspect = Suspect<TikvPicture>;
+type TikvFacts = Facts<TikvState>;
+type TikvSuspect = Suspect<TikvState>;
 
 /** A store runs and answers, but not those whom it is there for. PD goes on calling it Up. */
-export function grpcPaused(store: Target, picture: TikvPicture): TikvSuspect {
+export function grpcPaused(store: Target, picture: TikvState): TikvSuspect {
   return {
     cause: { class: 'grpc-paused', target: store },
     claim: `${store} takes no connections of clients and peers`,
@@ -63,7 +63,7 @@ function assessPaused(facts: TikvFacts, store: Target): Assessment {
  * Somebody takes it out. Whether that is a mistake only a person knows, so bringing it back is for policy to allow; once
  * its last region has left it is too late.
  */
-export function storeOffline(store: Target, picture: TikvPicture): TikvSuspect {
+export function storeOffline(store: Target, picture: TikvState): TikvSuspect {
   const look = askPdAboutStore(idInPd(picture, store));
   const pd = storeNamed(picture, store)?.pd;
   // Who is dead stays away: the removal is what gives its regions their copies back.
@@ -104,7 +104,7 @@ const leftBehindWords = (
   `PD calls ${store} ${state}, silent for ${ageWords(silentMs ?? 0)}, and it holds nothing: its host was taken away and PD was not ` +
   `told. Once nobody wants it back, take it out of PD (${deletion(id)})`;
 
-export function diskFull(store: Target, picture: TikvPicture): TikvSuspect {
+export function diskFull(store: Target, picture: TikvState): TikvSuspect {
   const look = askPdAboutStore(idInPd(picture, store));
   const host = hostWithFullVolume(picture, store);
   const strays = straysOf(picture, store);

@@ -14,13 +14,13 @@ import {
   slowRiseOf,
 } from '../picture/trends.js';
 import { reachWords } from '../picture/words.js';
-import type { Reach, ScoreRise, TikvPicture } from '../picture.js';
+import type { Reach, ScoreRise, TikvState } from '../picture.js';
 import { processOf } from '../processes.js';
 import { askPdAboutStore, askStatusPort } from '../services.js';
 import { toldByHost, toldByPort } from './answers.js';
 
-type TikvFacts = Facts<TikvPicture>;
-type TikvSuspect = Suspect<TikvPicture>;
+type TikvFacts = Facts<TikvState>;
+type TikvSuspect = Suspect<TikvState>;
 
 /** What decides between kinds of network trouble. */
 export const HOST_NETWORK = 'on the host: `ss -ti` (rtt, retransmits, Send-Q), `iptables -S`, `tc -s qdisc`';
@@ -28,7 +28,7 @@ const HOST_CPU = 'on the host: nr_throttled of `cpu.stat`, the load of the machi
 const HOST_DISK = 'on the host: the latency of the disk (`iostat -x`)';
 
 /** What makes a store slow without ending it. PD's and the peers' scores come with heartbeats, so they need a while. */
-export function slowSuspects(store: Target, picture: TikvPicture): readonly TikvSuspect[] {
+export function slowSuspects(store: Target, picture: TikvState): readonly TikvSuspect[] {
   const pd = storeNamed(picture, store)?.pd;
   const id = pd?.known ? (pd.value?.id ?? null) : null;
   const looks = [processOf(picture, store).status, askStatusPort(store), askPdAboutStore(id)];
@@ -142,7 +142,7 @@ function assessUnexplained({ facts, store, port, network, all }: Sight, decidedB
 }
 
 /** By our own client, or by its status port where nothing is written. `null`: it is not late. */
-function lateWords(picture: TikvPicture, store: Target): string | null {
+function lateWords(picture: TikvState, store: Target): string | null {
   const service = serviceOf(picture, store);
   if (service?.isSlow)
     return `${store} serves in ${Math.round(service.p50Ms)} ms, the others in ${Math.round(service.othersMs)} ms`;
@@ -174,7 +174,7 @@ const LATE_MS = 300;
 
 const isLate = (port: Reach): boolean => !doesAnswer(port) || (port.kind === 'answers' && port.ms >= LATE_MS);
 
-function isHeard(picture: TikvPicture, name: Target): boolean {
+function isHeard(picture: TikvState, name: Target): boolean {
   const store = storeNamed(picture, name);
   return store !== null && isFreshlyUp(picture, pdOpinionOf(picture, store));
 }

@@ -13,7 +13,7 @@ import { isFreshlyUp, type PdOpinion, pdOpinionOf } from '../picture/pd-opinion.
 import { isHeard, isLeftBehind } from '../picture/removal.js';
 import { deafMs, leaderLossOf, networkTroubleOf } from '../picture/trends.js';
 import { reachWords } from '../picture/words.js';
-import type { Store, TikvPicture } from '../picture.js';
+import type { Store, TikvState } from '../picture.js';
 import { processOf } from '../processes.js';
 import { askPdAboutStore, askStatusPort } from '../services.js';
 import { citationOf, toldByHost, toldByLog, toldByPort } from './answers.js';
@@ -25,8 +25,8 @@ import { grpcPaused, storeOffline } from './serving-suspects.js';
 import { HOST_NETWORK, slowSuspects } from './slow-suspects.js';
 import { isYoung, youthOf } from './youth.js';
 
-type TikvFacts = Facts<TikvPicture>;
-type TikvSuspect = Suspect<TikvPicture>;
+type TikvFacts = Facts<TikvState>;
+type TikvSuspect = Suspect<TikvState>;
 
 const cause = (name: CauseName, target: Target) => ({ class: name, target });
 
@@ -34,7 +34,7 @@ const cause = (name: CauseName, target: Target) => ({ class: name, target });
  * Everything that keeps one store from serving, the likeliest first. They exclude each other. A process that the host
  * shows ended or stopped cannot be slow, so then nothing else is asked.
  */
-export function storeSuspects(store: Target, picture: TikvPicture): readonly TikvSuspect[] {
+export function storeSuspects(store: Target, picture: TikvState): readonly TikvSuspect[] {
   const found = storeNamed(picture, store);
   if (found && isGoneForGood(picture, found)) return [storeOffline(store, picture)];
   const witness = storeNamed(picture, store)?.witness;
@@ -51,13 +51,13 @@ export function storeSuspects(store: Target, picture: TikvPicture): readonly Tik
 }
 
 /** A host that is not there any more is not searched: PD alone says what is left to do. */
-function isGoneForGood(picture: TikvPicture, store: Store): boolean {
+function isGoneForGood(picture: TikvState, store: Store): boolean {
   const opinion = pdOpinionOf(picture, store);
   const isRemoved = opinion.kind === 'listed' && opinion.store.state === 'Offline' && !isHeard(picture, opinion);
   return isUnavailable(store.witness) && (isRemoved || isLeftBehind(picture, store));
 }
 
-function processDead(store: Target, picture: TikvPicture): TikvSuspect {
+function processDead(store: Target, picture: TikvState): TikvSuspect {
   const { status, log } = processOf(picture, store);
   return {
     cause: cause('process-dead', store),
@@ -94,7 +94,7 @@ function assessDead(facts: TikvFacts, store: Target): Assessment {
   });
 }
 
-function stoppedByRequest(store: Target, picture: TikvPicture): TikvSuspect {
+function stoppedByRequest(store: Target, picture: TikvState): TikvSuspect {
   return {
     cause: cause('stopped-by-request', store),
     claim: `somebody stopped ${store} on purpose`,
@@ -114,7 +114,7 @@ function stoppedByRequest(store: Target, picture: TikvPicture): TikvSuspect {
   };
 }
 
-function processFrozen(store: Target, picture: TikvPicture): TikvSuspect {
+function processFrozen(store: Target, picture: TikvState): TikvSuspect {
   return {
     cause: cause('process-frozen', store),
     claim: `the process of ${store} is there but does not run`,
@@ -156,7 +156,7 @@ function assessFrozen(facts: TikvFacts, store: Target): Assessment {
   });
 }
 
-function linkLoss(store: Target, picture: TikvPicture): TikvSuspect {
+function linkLoss(store: Target, picture: TikvState): TikvSuspect {
   return {
     cause: cause('link-loss', store),
     claim: `${store} runs but is cut off`,
@@ -209,14 +209,14 @@ function assessHeard(facts: TikvFacts, store: Target, port: Told<unknown>): Asse
 }
 
 /** Of a store that answers and has lost leaders. Clients soon ask it no more, so their failures leave the window whatever the cause is. */
-function justBack({ vitals: { clients } }: TikvPicture, store: Target): Assessment | null {
+function justBack({ vitals: { clients } }: TikvState, store: Target): Assessment | null {
   const served = clients?.known ? clients.value[store] : undefined;
   if (!served || !isFailing(served.now)) return null;
   return tooEarly(0.4, `${store} answers, and its clients failed a moment ago: it may just have come back`);
 }
 
 /** Age of the last heartbeat; `null` when it is older than that, or not known. */
-function heartbeatWithin(picture: TikvPicture, store: Target, withinMs: number): number | null {
+function heartbeatWithin(picture: TikvState, store: Target, withinMs: number): number | null {
   const opinion = opinionOn(picture, store);
   if (opinion.kind !== 'listed' || opinion.silentMs === null) return null;
   return opinion.silentMs <= withinMs ? opinion.silentMs : null;
@@ -235,12 +235,12 @@ function silenceOf(opinion: PdOpinion): string | null {
 
 const hostSays = (store: Target, witness: ProcessStatus): string => `the host shows ${store} ${statusWords(witness)}`;
 
-function opinionOn(picture: TikvPicture, name: Target): PdOpinion {
+function opinionOn(picture: TikvState, name: Target): PdOpinion {
   const store = storeNamed(picture, name);
   return store ? pdOpinionOf(picture, store) : { kind: 'unknown', why: `${name} is not in the cluster state` };
 }
 
-function pdIdOf(picture: TikvPicture, name: Target): string | null {
+function pdIdOf(picture: TikvState, name: Target): string | null {
   const pd = storeNamed(picture, name)?.pd;
   return pd?.known ? (pd.value?.id ?? null) : null;
 }

@@ -2,15 +2,15 @@ import type { Assessment, Facts, Suspect } from '../../../src/subject/protocol.j
 import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
 import { doesAnswer } from '../picture/look-up.js';
 import { pdOpinionOf } from '../picture/pd-opinion.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 import { askPdForStores } from '../services.js';
 import { citationOf } from './answers.js';
 import { pdStale } from './pd-suspects.js';
 
-type TikvFacts = Facts<TikvPicture>;
+type TikvFacts = Facts<TikvState>;
 
 /** Most stores at once: no store is the cause, but what they share. */
-export const togetherSuspects = (): readonly Suspect<TikvPicture>[] => [
+export const togetherSuspects = (): readonly Suspect<TikvState>[] => [
   {
     cause: { class: 'pd-stale', target: 'cluster' },
     claim: 'PD does not take the heartbeats of its stores',
@@ -32,7 +32,7 @@ interface Count {
   readonly leaders: number;
 }
 
-function countIn(picture: TikvPicture): Count {
+function countIn(picture: TikvState): Count {
   const silent = picture.vitals.stores.flatMap((store) => {
     const opinion = pdOpinionOf(picture, store);
     return opinion.kind === 'listed' && ['Disconnected', 'Down'].includes(opinion.store.state)
@@ -46,7 +46,7 @@ function countIn(picture: TikvPicture): Count {
   };
 }
 
-const knowsAllStores = (picture: TikvPicture): boolean =>
+const knowsAllStores = (picture: TikvState): boolean =>
   picture.vitals.stores.every((store) => pdOpinionOf(picture, store).kind !== 'unknown');
 
 const groundsOf = (facts: TikvFacts) => [facts.pictureId, citationOf(facts, askPdForStores())];

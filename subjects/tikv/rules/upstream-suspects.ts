@@ -4,18 +4,18 @@ import type { Told } from '../../shared/processes/told.js';
 import { open, refuted } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
 import { isFreshlyUp, pdOpinionOf } from '../picture/pd-opinion.js';
-import type { TikvPicture } from '../picture.js';
+import type { TikvState } from '../picture.js';
 import { managerOf } from '../processes.js';
 import { askPdForStores } from '../services.js';
 import { citationOf, toldByOneHost } from './answers.js';
 
-type TikvFacts = Facts<TikvPicture>;
+type TikvFacts = Facts<TikvState>;
 
 /**
  * What makes leaders and replicas uneven or few anywhere: looked into for the whole cluster, by one question to PD and, where
  * one host has all nodes, one to it, before an order to PD is changed. A store that turns out to be hit has a ticket of its own.
  */
-export function upstreamSuspects(picture: TikvPicture): readonly Suspect<TikvPicture>[] {
+export function upstreamSuspects(picture: TikvState): readonly Suspect<TikvState>[] {
   const host = askOneHost(picture);
   const looks = [...(host ? [host] : []), askPdForStores()];
   const suspect = (name: CauseName, claim: string, assess: (facts: TikvFacts) => Assessment) => ({
@@ -31,14 +31,14 @@ export function upstreamSuspects(picture: TikvPicture): readonly Suspect<TikvPic
   ];
 }
 
-function askOneHost(picture: TikvPicture) {
+function askOneHost(picture: TikvState) {
   const [question, ...others] = managerOf(picture).everyNode();
   return question && others.length === 0 ? question : null;
 }
 
 function assessProcesses(facts: TikvFacts, wrong: ProcessStatus['state']): Assessment {
   const host = askOneHost(facts.picture);
-  const hosts = host ? toldByOneHost(facts, host) : toldByPicture(facts);
+  const hosts = host ? toldByOneHost(facts, host) : getStatusesFromState(facts);
   if (!hosts.value) return byHeartbeats(facts) ?? open(0.2, hosts.why);
   const hit = [...hosts.value].filter(([, { state }]) => state === wrong);
   if (hit.length === 0)
@@ -49,7 +49,7 @@ function assessProcesses(facts: TikvFacts, wrong: ProcessStatus['state']): Asses
 }
 
 /** For the picture each host was asked about its nodes. */
-function toldByPicture({ picture, pictureId: id }: TikvFacts): Told<ReadonlyMap<string, ProcessStatus>> {
+function getStatusesFromState({ picture, pictureId: id }: TikvFacts): Told<ReadonlyMap<string, ProcessStatus>> {
   const nodes = [...picture.vitals.pd, ...picture.vitals.stores];
   const hidden = nodes.map(({ witness }) => witness).find(({ known }) => !known);
   if (hidden && !hidden.known) return { value: null, id, why: hidden.reason };

@@ -3,7 +3,7 @@ import { checkDisruption } from '../../../app/ask/disruption-check.js';
 import { classifyQuestion } from '../../../app/ask/question-intent.js';
 import type { Subject } from '../../../src/subject/protocol.js';
 import { REDIS } from '../../../subjects/redis/subject.js';
-import type { TikvPicture } from '../../../subjects/tikv/picture.js';
+import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { TIKV } from '../../../subjects/tikv/subject.js';
 import { dead, picture as redis, server } from '../../subjects/redis/pictures.js';
 import { healthy, justKilled, pdUnreadable } from '../../subjects/tikv/pictures.js';
@@ -12,7 +12,7 @@ const check = <P extends { at: string }>(text: string, subject: Subject<P>, pict
   checkDisruption(text, { subject, picture, now: picture.at, maxPictureAgeMs: 15_000 });
 
 /** `tikv-1` and `pd-1` share the host `kv-1`, and so on. */
-const ON_HOSTS: Subject<TikvPicture> = { ...TIKV, parametersOf: (_, node) => ({ host: `kv-${node.at(-1)}` }) };
+const ON_HOSTS: Subject<TikvState> = { ...TIKV, parametersOf: (_, node) => ({ host: `kv-${node.at(-1)}` }) };
 
 describe('the intent of a question', () => {
   it.each([

@@ -10,16 +10,16 @@ import { evidenceId, ticketId } from '../../../src/domain/ids.js';
 import { describeEvidence } from '../../../src/evidence/describe.js';
 import { createOverlayStore } from '../../../src/evidence/overlay-store.js';
 import { createRulesReasoner } from '../../../src/reasoner/rules.js';
-import type { RedisPicture } from '../../../subjects/redis/picture.js';
+import type { RedisState } from '../../../subjects/redis/picture.js';
 import { REDIS } from '../../../subjects/redis/subject.js';
-import type { TikvPicture } from '../../../subjects/tikv/picture.js';
+import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { TIKV } from '../../../subjects/tikv/subject.js';
 import { AT, fact, healthy, justKilled, secondsAgo } from '../../subjects/tikv/pictures.js';
 import { answerTo } from '../../subjects/tikv/recorded-ticket.js';
 import { firstAttempt } from '../../support/first-attempt.js';
 
 /** A cluster that stays as it is; the rules are the real ones unless somebody else thinks. */
-function inquiryInto(picture: TikvPicture, think?: Inquiry['think'], isFrozen = false): Inquiry {
+function inquiryInto(picture: TikvState, think?: Inquiry['think'], isFrozen = false): Inquiry {
   const store = createOverlayStore({});
   const hashes = new Map<string, string>();
   let asked = 0;
@@ -57,7 +57,7 @@ function inquiryInto(picture: TikvPicture, think?: Inquiry['think'], isFrozen = 
   };
 }
 
-async function told(text: string, picture: TikvPicture, think?: Inquiry['think']) {
+async function told(text: string, picture: TikvState, think?: Inquiry['think']) {
   const answer = await answerQuestion(inquiryInto(picture, think), { subject: 'tikv', text, by: 'ana' });
   return Object.fromEntries(answerSections(answer, { tickets: [], home: '.medic' }));
 }
@@ -160,13 +160,13 @@ it('members are known in any case of letters, and what is asked about them by it
   expect(trouble('why is tikv-2 slow?')).toBe('store-reachable');
   expect(trouble('Is tikv-2 full?')).toBe('store-has-space');
   expect(trouble('what is with pd-0', 'pd-0')).toBe('pd-members');
-  const picture = {} as RedisPicture;
+  const picture = {} as RedisState;
   expect(supposed(REDIS, { target: 'r-1', text: 'r-1 is slow', picture })[0]?.invariant).toBe('answers-quick');
 });
 
 it.each([
   [TIKV, ['store-reachable', 'store-has-space', 'pd-members']],
-  [REDIS, REDIS.doubts?.({} as RedisPicture, 'r-1').map(({ invariant }) => invariant) ?? []],
+  [REDIS, REDIS.doubts?.({} as RedisState, 'r-1').map(({ invariant }) => invariant) ?? []],
 ])('each doubt is a check that a rule looks into', ({ invariants, rules }, names) => {
   const about = { fingerprint: 'f', target: 'm-1', severity: 'high', message: '', since: '' } as const;
   const followed = names.filter((invariant) =>

@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { Verdict } from '../../../src/domain/monitor/reading.js';
-import type { Group, Member, QuorumPicture } from '../../../src/policy/quorum-picture.js';
+import type { Group, Member, QuorumState } from '../../../src/policy/quorum-picture.js';
 
 export const NOW = '2026-01-01T00:00:10.000Z';
 export const SEEN_AT = '2026-01-01T00:00:09.000Z';
@@ -22,7 +22,7 @@ const STORES = ['tikv-1', 'tikv-2', 'tikv-3', 'tikv-4'];
 const PDS = ['pd-0', 'pd-1', 'pd-2'];
 
 /** Four stores, three PDs, two regions, all in order; `changes` replaces members by name. */
-export function cluster(changes: readonly Member[] = [], over: Partial<QuorumPicture> = {}): QuorumPicture {
+export function cluster(changes: readonly Member[] = [], over: Partial<QuorumState> = {}): QuorumState {
   const members = [...STORES, ...PDS].map((id) => changes.find((change) => change.id === id) ?? member(id));
   return {
     observedAt: SEEN_AT,

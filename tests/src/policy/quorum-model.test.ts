@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { askQuorum } from '../../../src/policy/quorum.js';
-import type { QuorumPicture } from '../../../src/policy/quorum-picture.js';
+import type { QuorumState } from '../../../src/policy/quorum-picture.js';
 import { NOW, SEEN_AT } from './cluster.js';
 
 /** What can be known of a member. `behind`: it lives, but holds no current copy. `leaving`: it lives, and is being removed. */
@@ -51,7 +51,7 @@ function modelOf(world: World): string {
   return isHarmful(whereUnknown('dead')) ? 'unproven' : 'holds';
 }
 
-const pictureOf = ({ states, groups }: World): QuorumPicture => ({
+const pictureOf = ({ states, groups }: World): QuorumState => ({
   observedAt: SEEN_AT,
   gap: null,
   members: [...states].map(([id, state]) => ({

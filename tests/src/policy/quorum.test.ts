@@ -3,13 +3,13 @@ import fc from 'fast-check';
 import type { Verdict } from '../../../src/domain/monitor/reading.js';
 import { liesWithin } from '../../../src/policy/impaired.js';
 import { askQuorum, type QuorumAnswer, tightest } from '../../../src/policy/quorum.js';
-import type { QuorumPicture } from '../../../src/policy/quorum-picture.js';
+import type { QuorumState } from '../../../src/policy/quorum-picture.js';
 import { cluster, group, member, NOW, SEEN_AT } from './cluster.js';
 
-const takeAway = (picture: QuorumPicture, ...victims: string[]): QuorumAnswer =>
+const takeAway = (picture: QuorumState, ...victims: string[]): QuorumAnswer =>
   askQuorum({ picture, influence: { touches: victims, takesAway: victims }, now: NOW, maxPictureAgeMs: 5_000 });
 
-const touch = (picture: QuorumPicture, ...touches: string[]): QuorumAnswer =>
+const touch = (picture: QuorumState, ...touches: string[]): QuorumAnswer =>
   askQuorum({ picture, influence: { touches, takesAway: [] }, now: NOW, maxPictureAgeMs: 5_000 });
 
 describe('the quorum kernel', () => {
@@ -120,7 +120,7 @@ describe('the quorum kernel', () => {
 const NAMES = ['a', 'b', 'c', 'd', 'e'];
 const verdict = fc.constantFrom<Verdict>('yes', 'yes', 'yes', 'no', 'unknown');
 
-const anyPicture: fc.Arbitrary<QuorumPicture> = fc.record({
+const anyPicture: fc.Arbitrary<QuorumState> = fc.record({
   observedAt: fc.constant(SEEN_AT),
   gap: fc.constant(null),
   members: fc.tuple(
@@ -139,7 +139,7 @@ const anyPicture: fc.Arbitrary<QuorumPicture> = fc.record({
 const victim = fc.constantFrom(...NAMES);
 
 /** Counted anew, without the kernel. */
-const liveLeft = (picture: QuorumPicture, gone: string): number[] =>
+const liveLeft = (picture: QuorumState, gone: string): number[] =>
   picture.groups.map(
     ({ voters, behind, need }) =>
       voters.filter(

@@ -3,7 +3,7 @@ import { toolFindings } from '../../../app/cli/doctor/tools.js';
 import type { FleetSubject } from '../../../app/config/subject.js';
 import { parseQuery } from '../../../src/domain/diagnosis/query.js';
 import type { DiagnosisRule } from '../../../src/subject/protocol.js';
-import type { TikvPicture } from '../../../subjects/tikv/picture.js';
+import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { healthy, pdStore, withStore } from '../../subjects/tikv/pictures.js';
 import { board, type Reply } from '../../subjects/tikv/rule-board.js';
 import { serveHttp } from '../../support/http-server.js';
@@ -39,7 +39,7 @@ describe('a Prometheus and an Alertmanager of the team', () => {
       withMonitoring({ instance: '10.0.1.4:9100', metrics: SLOW_DISK, rules: RULES }, async (at) => {
         const { room, ask, tell, reply } = askingBy(toolsAt(at));
         const picture = withStore(healthy(), 'tikv-2', { pd: pdStore('3', { address: '10.0.1.4:20160' }) });
-        const rules = room.subject.rules as readonly DiagnosisRule<TikvPicture>[];
+        const rules = room.subject.rules as readonly DiagnosisRule<TikvState>[];
         const looks = rules
           .find(({ name }) => name === 'store-trouble')!
           .suspects('tikv-2', picture)

@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { INVARIANTS } from '../../../subjects/rate-limiter/invariants.js';
-import type { LimiterPicture } from '../../../subjects/rate-limiter/picture.js';
+import type { LimiterState } from '../../../subjects/rate-limiter/picture.js';
 import { DIED, node, picture, redis, served, server, silent, tenant } from './pictures.js';
 
-const checked = (seen: LimiterPicture) => INVARIANTS.map((invariant) => invariant.check(seen));
-const brokenIn = (seen: LimiterPicture) =>
+const checked = (seen: LimiterState) => INVARIANTS.map((invariant) => invariant.check(seen));
+const brokenIn = (seen: LimiterState) =>
   checked(seen).flatMap(({ invariant, broken }) =>
     broken.map(({ target, message }) => `${invariant} ${target}: ${message}`),
   );

@@ -1,7 +1,7 @@
 import { instant } from '../../../src/domain/ids.js';
 import { known } from '../../../src/domain/monitor/reading.js';
-import type { LimiterNode, LimiterPicture, NodeStatus, Tenant } from '../../../subjects/rate-limiter/picture.js';
-import type { RedisPicture, Server, ServerInfo } from '../../../subjects/redis/picture.js';
+import type { LimiterNode, LimiterState, NodeStatus, Tenant } from '../../../subjects/rate-limiter/picture.js';
+import type { RedisState, Server, ServerInfo } from '../../../subjects/redis/picture.js';
 import type { ProcessStatus } from '../../../subjects/shared/processes/status.js';
 
 export const AT = instant(Date.parse('2026-12-24T10:00:00.000Z'));
@@ -39,7 +39,7 @@ export const tenant = (key: string, troubles: Partial<Tenant> = {}): Tenant => (
   ...troubles,
 });
 
-export const served = (tenants: readonly Tenant[], p95Ms = 40): Pick<LimiterPicture, 'clients'> => ({
+export const served = (tenants: readonly Tenant[], p95Ms = 40): Pick<LimiterState, 'clients'> => ({
   clients: known({ tenants, p95Ms }, seen),
 });
 
@@ -65,13 +65,13 @@ export const server = (name: string, info: Partial<ServerInfo> = {}): Server => 
   witness: known(RUNNING, seen),
 });
 
-export const redis = (changes: Partial<RedisPicture> = {}): RedisPicture => ({
+export const redis = (changes: Partial<RedisState> = {}): RedisState => ({
   ...{ at: AT, profile: 'fast', servers: [server('redis-0')], sentinels: [], cluster: null },
   ...changes,
 });
 
 /** Nothing is wrong with it, but for `changes`. */
-export const picture = (changes: Partial<LimiterPicture> = {}): LimiterPicture => ({
+export const picture = (changes: Partial<LimiterState> = {}): LimiterState => ({
   ...{ at: AT, profile: 'fast', redis: redis() },
   nodes: [
     ...['limiter-0', 'limiter-1', 'limiter-2'].map((name) => node(name)),

@@ -6,13 +6,13 @@ import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { evidenceId } from '../../../src/domain/ids.js';
 import { ACTIONS } from '../../../subjects/rate-limiter/actions.js';
-import type { LimiterPicture } from '../../../subjects/rate-limiter/picture.js';
+import type { LimiterState } from '../../../subjects/rate-limiter/picture.js';
 import { RULES } from '../../../subjects/rate-limiter/rules.js';
 import { RATE_LIMITER } from '../../../subjects/rate-limiter/subject.js';
 import { AT, DIED, node, picture, RUNNING, redis, served, server, silent, tenant } from './pictures.js';
 
 /** What a look would have got: of hosts the process of the node that it asks about. */
-function answer(seen: LimiterPicture, call: Call) {
+function answer(seen: LimiterState, call: Call) {
   const asked = seen.nodes.find(({ name }) => call.kind === 'shell' && call.command.includes(name));
   const status = asked?.witness.known ? { ...asked.witness.value, name: asked.name } : {};
   const evidence = { id: evidenceId(2), exit: call.kind === 'http' ? 200 : 0 } as Evidence;
@@ -20,7 +20,7 @@ function answer(seen: LimiterPicture, call: Call) {
 }
 
 /** The explanations that stand when all was looked at, each with the steps of its cure. */
-function explained(seen: LimiterPicture): readonly string[] {
+function explained(seen: LimiterState): readonly string[] {
   const violations = brokenIn(RATE_LIMITER, seen, AT);
   const rule = RULES.find(({ matches }) => matches(violations) !== null);
   const suspects = rule?.suspects(rule.matches(violations) ?? '', seen) ?? [];

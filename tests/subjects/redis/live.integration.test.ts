@@ -6,7 +6,7 @@ import { startServer } from '../../../subjects/redis/actions/processes.js';
 import { restoreSetting } from '../../../subjects/redis/actions/restore-setting.js';
 import { redisCall } from '../../../subjects/redis/commands.js';
 import { examine } from '../../../subjects/redis/onboarding/examine.js';
-import type { RedisPicture } from '../../../subjects/redis/picture.js';
+import type { RedisState } from '../../../subjects/redis/picture.js';
 import { REDIS_SETTINGS } from '../../../subjects/redis/settings.js';
 import { REDIS } from '../../../subjects/redis/subject.js';
 import type { ProcessStatus } from '../../../subjects/shared/processes/status.js';
@@ -17,12 +17,12 @@ const MINUTE = 60_000;
 const PATIENT = { deadlineMs: 30_000 };
 
 /** What is broken, by name and target. How quick an answer is says more about the machine that runs the tests. */
-const brokenIn = (picture: RedisPicture): readonly string[] =>
+const brokenIn = (picture: RedisState): readonly string[] =>
   REDIS.invariants
     .filter(({ name }) => name !== 'answers-quick')
     .flatMap(({ name, check }) => check(picture).broken.map(({ target }) => `${name} ${target}`));
 
-const isKnown = (picture: RedisPicture, name: string): boolean =>
+const isKnown = (picture: RedisState, name: string): boolean =>
   REDIS.invariants.find((invariant) => invariant.name === name)?.check(picture).known ?? false;
 
 const silence = ({ address }: TestServer): string => `answers ${address}`;

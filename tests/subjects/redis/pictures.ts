@@ -1,6 +1,6 @@
 import { instant } from '../../../src/domain/ids.js';
 import { gap, known } from '../../../src/domain/monitor/reading.js';
-import type { RedisPicture, Sentinel, Server, ServerInfo } from '../../../subjects/redis/picture.js';
+import type { RedisState, Sentinel, Server, ServerInfo } from '../../../subjects/redis/picture.js';
 import type { ProcessStatus } from '../../../subjects/shared/processes/status.js';
 
 const AT = instant(Date.parse('2026-12-24T10:00:00Z'));
@@ -69,6 +69,6 @@ export const sentinel: Sentinel = {
   witness: known(RUNS, seen),
 };
 
-export const picture = (servers: readonly Server[], sentinels: readonly Sentinel[] = []): RedisPicture => ({
+export const picture = (servers: readonly Server[], sentinels: readonly Sentinel[] = []): RedisState => ({
   ...{ at: AT, profile: 'real', servers, sentinels, cluster: null },
 });

@@ -4,13 +4,13 @@ import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { evidenceId } from '../../../src/domain/ids.js';
 import { askQuorum } from '../../../src/policy/quorum.js';
 import type { Answer } from '../../../src/subject/protocol.js';
-import type { RedisPicture } from '../../../subjects/redis/picture.js';
+import type { RedisState } from '../../../subjects/redis/picture.js';
 import { REDIS } from '../../../subjects/redis/subject.js';
 import { DIED, dead, picture, RUNS, sentinel, server } from './pictures.js';
 
 /** As the hosts of the picture and its servers would answer. */
 const answersOf =
-  ({ servers }: RedisPicture) =>
+  ({ servers }: RedisState) =>
   (call: Call): Answer => {
     const evidence = { id: evidenceId(2), exit: call.kind === 'shell' ? 0 : 200 } as Evidence;
     const node = call.kind === 'shell' ? /inspect (\S+)/.exec(call.command)?.[1] : undefined;
@@ -20,7 +20,7 @@ const answersOf =
   };
 
 /** What the rule says that follows these violations: the causes that stand or wait, the surest first. */
-function standing(seen: RedisPicture) {
+function standing(seen: RedisState) {
   const violations = REDIS.invariants.flatMap(({ name, check }) =>
     check(seen).broken.map((one) => ({ ...one, invariant: name, fingerprint: name, since: seen.at })),
   );
@@ -79,7 +79,7 @@ describe('what is done about a Redis', () => {
   });
 
   it('never takes the last copy of data away', () => {
-    const ask = (seen: RedisPicture, victim: string) =>
+    const ask = (seen: RedisState, victim: string) =>
       askQuorum({
         ...{ picture: REDIS.quorum(seen), now: seen.at, maxPictureAgeMs: 1_000 },
         influence: { touches: [victim], takesAway: [victim] },

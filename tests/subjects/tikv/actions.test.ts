@@ -3,7 +3,7 @@ import { loadAgent } from '../../../src/config/agent.js';
 import { loadPolicy } from '../../../src/config/policy.js';
 import { ACTIONS } from '../../../subjects/tikv/actions.js';
 import { CAUSES } from '../../../subjects/tikv/causes.js';
-import type { PdStore, Store, TikvPicture, Vitals } from '../../../subjects/tikv/picture.js';
+import type { PdStore, Store, TikvState, Vitals } from '../../../subjects/tikv/picture.js';
 import {
   died,
   fact,
@@ -18,7 +18,7 @@ import {
   witness,
 } from './pictures.js';
 
-const told = (changes: Partial<Vitals['scheduling']>): TikvPicture =>
+const told = (changes: Partial<Vitals['scheduling']>): TikvState =>
   healthy({ scheduling: { ...healthy().vitals.scheduling, ...changes } });
 
 const pd = (method: 'POST' | 'DELETE', path: string, body?: string) => ({
@@ -30,7 +30,7 @@ const pd = (method: 'POST' | 'DELETE', path: string, body?: string) => ({
 });
 
 const startStore = ACTIONS.find(({ name }) => name === 'start-store')!;
-const may = (picture: TikvPicture) => startStore.precondition(picture, 'tikv-2');
+const may = (picture: TikvState) => startStore.precondition(picture, 'tikv-2');
 
 describe('start-store', () => {
   it('may run for a store that died', () => {

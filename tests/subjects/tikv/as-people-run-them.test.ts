@@ -2,30 +2,30 @@ import { describe, expect, it } from '@jest/globals';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
 import { aboutOf } from '../../../subjects/tikv/invariants/alerts.js';
 import { INVARIANTS } from '../../../subjects/tikv/invariants.js';
-import type { PdStore, TikvPicture, Vitals } from '../../../subjects/tikv/picture.js';
+import type { PdStore, TikvState, Vitals } from '../../../subjects/tikv/picture.js';
 import { RULES } from '../../../subjects/tikv/rules.js';
 import { ANSWERS, fact, healthy, leadership, pdStore, REFUSED, secondsAgo, withStore } from './pictures.js';
 
 /** Everything that would file a ticket, as `invariant target: message`. */
-const filed = (picture: TikvPicture): string[] =>
+const filed = (picture: TikvState): string[] =>
   INVARIANTS.filter(({ use }) => use === 'files').flatMap(({ name, check }) =>
     check(picture).broken.map(({ target, message }) => `${name} ${target}: ${message}`),
   );
 
-const told = (vitals: Partial<Vitals>): TikvPicture => healthy(vitals);
-const ordered = (scheduling: Partial<Vitals['scheduling']>, rest: Partial<Vitals> = {}): TikvPicture =>
+const told = (vitals: Partial<Vitals>): TikvState => healthy(vitals);
+const ordered = (scheduling: Partial<Vitals['scheduling']>, rest: Partial<Vitals> = {}): TikvState =>
   told({ scheduling: { ...healthy().vitals.scheduling, ...scheduling }, ...rest });
 
 const NOT_ASKED = { known: false, reason: 'not available: no way', observedAt: healthy().at, source: 'test' } as const;
 /** As from outside: no host can be asked. */
-const fromOutside = (picture: TikvPicture): TikvPicture => ({
+const fromOutside = (picture: TikvState): TikvState => ({
   ...picture,
   units: [],
   vitals: { ...picture.vitals, stores: picture.vitals.stores.map((store) => ({ ...store, witness: NOT_ASKED })) },
 });
 
 const DEAD = { state: 'Disconnected', lastHeartbeat: secondsAgo(30) } as const;
-const withPd = (picture: TikvPicture, index: number, changes: Partial<PdStore>, reach = ANSWERS): TikvPicture =>
+const withPd = (picture: TikvState, index: number, changes: Partial<PdStore>, reach = ANSWERS): TikvState =>
   withStore(picture, `tikv-${index}`, { pd: pdStore(String(index + 1), changes), reach });
 
 describe('a store that leads nearly everything', () => {
@@ -104,7 +104,7 @@ describe('schedulers that are paused together', () => {
 
 describe('a store that is gone for good', () => {
   const DAY = 86_400;
-  const about = (picture: TikvPicture) =>
+  const about = (picture: TikvState) =>
     (RULES[0]?.suspects('tikv-3', picture) ?? []).map((suspect) => ({
       cause: suspect.cause.class,
       cure: suspect.cure?.title,

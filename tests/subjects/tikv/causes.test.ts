@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { CAUSES } from '../../../subjects/tikv/causes.js';
-import type { TikvPicture } from '../../../subjects/tikv/picture.js';
+import type { TikvState } from '../../../subjects/tikv/picture.js';
 import {
   died,
   fact,
@@ -18,7 +18,7 @@ import {
   witness,
 } from './pictures.js';
 
-function isGone(name: string, picture: TikvPicture, target: string) {
+function isGone(name: string, picture: TikvState, target: string) {
   return CAUSES.find((cause) => cause.class === name)!.isGone(picture, target);
 }
 

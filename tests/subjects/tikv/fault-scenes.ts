@@ -1,4 +1,4 @@
-import type { TikvPicture } from '../../../subjects/tikv/picture.js';
+import type { TikvState } from '../../../subjects/tikv/picture.js';
 import {
   died,
   fact,
@@ -18,7 +18,7 @@ import {
 
 /** A fault of the lab as a ticket meets it, without the lab. */
 export interface Scene {
-  readonly picture: (since: { readonly waits: number }) => TikvPicture;
+  readonly picture: (since: { readonly waits: number }) => TikvState;
   /** The steps that repair it; none: a person has to, or it goes by itself. */
   readonly cure: readonly string[];
 }
@@ -35,7 +35,7 @@ const twoPdsDead = () =>
     (picture, name) => withPd(picture, name, { reach: REFUSED, witness: died() }),
     pdUnreadable(),
   );
-const told = (scheduling: Partial<TikvPicture['vitals']['scheduling']>) => {
+const told = (scheduling: Partial<TikvState['vitals']['scheduling']>) => {
   const picture = healthy();
   return healthy({ scheduling: { ...picture.vitals.scheduling, ...scheduling } });
 };

@@ -5,7 +5,7 @@ import { gap } from '../../../src/domain/monitor/reading.js';
 import type { Facts } from '../../../src/subject/protocol.js';
 import type { Service } from '../../../subjects/shared/processes/manager.js';
 import { fleetTikv } from '../../../subjects/tikv/fleet.js';
-import type { TikvPicture } from '../../../subjects/tikv/picture.js';
+import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { processOf } from '../../../subjects/tikv/processes.js';
 import { AT, healthy, withStore, witness } from './pictures.js';
 
@@ -13,7 +13,7 @@ const PROD = fleetTikv({ name: 'prod', hosts: [], units: () => [] });
 const closed = gap(`${NOT_AVAILABLE}Medic has no access to the hosts of prod`, { at: AT, source: 'hosts' });
 
 /** A healthy cluster, seen from outside. */
-function fromOutside(): TikvPicture {
+function fromOutside(): TikvState {
   const { vitals, ...rest } = healthy();
   return {
     ...rest,
@@ -68,7 +68,7 @@ describe('a cluster without a word of its hosts', () => {
         const failure = call.kind === 'shell' ? `${NOT_AVAILABLE}no access to the hosts of prod` : port;
         return { evidence: { id: 'e2', exit: null, failure, call }, body: '' };
       },
-    } as unknown as Facts<TikvPicture>;
+    } as unknown as Facts<TikvState>;
     const assess = (name: string) => suspects.find(({ cause }) => cause.class === name)!.assess(facts);
     const askTheHost = {
       status: 'open',
@@ -102,7 +102,7 @@ describe('a cluster whose hosts can be asked', () => {
   const UNIT: Service = { node: 'tikv-2', host: 'kv-3', name: 'tikv-20160', sudo: false };
   const KEPT = fleetTikv({ name: 'prod', hosts: ['kv-3'], units: () => [UNIT] });
   const rule = KEPT.rules.find((one) => one.matches(SICK) !== null)!;
-  const picture = (): TikvPicture => ({ ...fromOutside(), units: [UNIT] });
+  const picture = (): TikvState => ({ ...fromOutside(), units: [UNIT] });
   const { status: inspect, log } = processOf(picture(), 'tikv-2');
 
   /** What systemd says of the unit, the end of its log, and a port that refuses. */
@@ -118,7 +118,7 @@ describe('a cluster whose hosts can be asked', () => {
             : call.kind === 'http' && call.api === 'tikv-status'
               ? { evidence: { id: 'e3', exit: null, failure: 'connection refused' }, body: '' }
               : null,
-    }) as unknown as Facts<TikvPicture>;
+    }) as unknown as Facts<TikvState>;
   const assess = (name: string, shown: string, logged = '') =>
     rule
       .suspects('tikv-2', picture())

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { RoundTrip } from '../../../subjects/shared/host-diagnostics/round-trips.js';
 import { askHostState, type HostState, hostStateIn } from '../../../subjects/shared/host-diagnostics/state.js';
 import { CAUSES } from '../../../subjects/tikv/causes.js';
-import type { TikvPicture } from '../../../subjects/tikv/picture.js';
+import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { PROGRAMS } from '../../../subjects/tikv/processes.js';
 import { fact, healthy, pdStore, withStore } from './pictures.js';
 import { board } from './rule-board.js';
@@ -17,7 +17,7 @@ const CALM: HostState = {
 };
 
 /** All runs; what the hosts tell beyond that is `told`. */
-function toldBy(told: Readonly<Record<string, Partial<HostState>>>): TikvPicture {
+function toldBy(told: Readonly<Record<string, Partial<HostState>>>): TikvState {
   const addressed = STORES.reduce(
     (picture, name, id) =>
       withStore(picture, name, { pd: pdStore(String(id + 1), { address: `${addressOf(name)}:20160` }) }),

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { INVARIANTS } from '../../../subjects/tikv/invariants.js';
 import { summaryOf } from '../../../subjects/tikv/picture/summary.js';
-import type { ScoreRise, TikvPicture, Vitals } from '../../../subjects/tikv/picture.js';
+import type { ScoreRise, TikvState, Vitals } from '../../../subjects/tikv/picture.js';
 import {
   fact,
   healthy,
@@ -19,15 +19,15 @@ import {
   witness,
 } from './pictures.js';
 
-const checks = (picture: TikvPicture) => INVARIANTS.map((invariant) => invariant.check(picture));
-const check = (picture: TikvPicture, name: string) => checks(picture).find(({ invariant }) => invariant === name)!;
+const checks = (picture: TikvState) => INVARIANTS.map((invariant) => invariant.check(picture));
+const check = (picture: TikvState, name: string) => checks(picture).find(({ invariant }) => invariant === name)!;
 
-const broken = (picture: TikvPicture) =>
+const broken = (picture: TikvState) =>
   checks(picture).flatMap((one) =>
     one.broken.map(({ target, message }) => `${one.invariant} ${target ?? '-'}: ${message}`),
   );
 
-const unknown = (picture: TikvPicture) => checks(picture).flatMap((one) => (one.known ? [] : [one.invariant]));
+const unknown = (picture: TikvState) => checks(picture).flatMap((one) => (one.known ? [] : [one.invariant]));
 
 const disconnected = (lastHeartbeat: string, changes = {}) =>
   pdStore('3', { state: 'Disconnected', lastHeartbeat, ...changes });
@@ -392,7 +392,7 @@ describe('leaders', () => {
         withStore(picture, `tikv-${index}`, { pd: pdStore(String(index + 1), { leaders, leaderScore: leaders }) }),
       healthy(),
     );
-  const spread = (picture: TikvPicture) => broken(picture).filter((line) => line.startsWith('leaders-spread'));
+  const spread = (picture: TikvState) => broken(picture).filter((line) => line.startsWith('leaders-spread'));
 
   it('are concentrated on a store that leads all it holds, and that is about the whole cluster', () => {
     expect(spread(led(18, 2, 2, 2))).toEqual([

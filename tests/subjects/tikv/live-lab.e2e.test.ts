@@ -13,7 +13,7 @@ import { discover } from '../../../subjects/tikv/observe/discover.js';
 import { createTikvEyes } from '../../../subjects/tikv/observe/eyes.js';
 import { gentlenessOf } from '../../../subjects/tikv/observe/gently.js';
 import { type ServiceProbe, startServiceProbe } from '../../../subjects/tikv/observe/probe.js';
-import type { TikvPicture } from '../../../subjects/tikv/picture.js';
+import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { PROFILES } from '../../../subjects/tikv/profiles.js';
 import { TIKV } from '../../../subjects/tikv/subject.js';
 import { withHome } from '../../src/evidence/home.js';
@@ -27,7 +27,7 @@ const FILING = TIKV.invariants.filter(({ use }) => use === 'files');
 
 /** One lab through one kill; each test goes on from the one before. */
 describe('the eyes on a live lab', () => {
-  let eyes: SubjectEyes<TikvPicture>;
+  let eyes: SubjectEyes<TikvState>;
   let client: StoreClient;
   let probe: ServiceProbe;
   let patrol: Patrol;
@@ -181,7 +181,7 @@ interface Patrol {
 }
 
 /** Samples at the pace of the profile, as the watch does. */
-function startPatrol(eyes: SubjectEyes<TikvPicture>): Patrol {
+function startPatrol(eyes: SubjectEyes<TikvState>): Patrol {
   let state: WatchState = NOTHING_WATCHED;
   let findings: Findings = { active: [], suspect: [], judged: [] };
   let lines: readonly string[] = [];

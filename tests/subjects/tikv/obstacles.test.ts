@@ -4,7 +4,7 @@ import { ACTIONS } from '../../../subjects/tikv/actions.js';
 import { notInTheWay } from '../../../subjects/tikv/causes/trend-signs.js';
 import { CAUSES } from '../../../subjects/tikv/causes.js';
 import { summaryOf } from '../../../subjects/tikv/picture/summary.js';
-import type { TikvPicture } from '../../../subjects/tikv/picture.js';
+import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { PROGRAMS } from '../../../subjects/tikv/processes.js';
 import { storeSuspects } from '../../../subjects/tikv/rules/store-suspects.js';
 import { RULES } from '../../../subjects/tikv/rules.js';
@@ -28,7 +28,7 @@ const CUT = {
 const hostState = (traffic = {}, output = SHOWN) => ({ ...hostStateIn(output), traffic: { ...CLEAR, ...traffic } });
 
 /** tikv-2 is silent to PD, and its host is in this state. */
-function cutOff(state = hostState()): TikvPicture {
+function cutOff(state = hostState()): TikvState {
   const silent = pdStore('3', { state: 'Disconnected', lastHeartbeat: secondsAgo(9), address: '10.0.0.2:20160' });
   const picture = withStore(healthy(), 'tikv-2', { pd: silent });
   return {
@@ -38,15 +38,15 @@ function cutOff(state = hostState()): TikvPicture {
   };
 }
 
-const healthyBut = (shownOnHost: string): TikvPicture => cutOff(hostState({}, `${SHOWN}\n${shownOnHost}`));
+const healthyBut = (shownOnHost: string): TikvState => cutOff(hostState({}, `${SHOWN}\n${shownOnHost}`));
 const look = (node: string) => askHostState({ host: `host-of-${node}`, sudo: true }, PROGRAMS);
 const actionNamed = (name: string) => ACTIONS.find((action) => action.name === name)!;
 
 describe('a firewall rule', () => {
-  const judge = (picture: TikvPicture, node = 'tikv-2') => board(picture, [{ call: look(node), exit: 0 }]);
+  const judge = (picture: TikvState, node = 'tikv-2') => board(picture, [{ call: look(node), exit: 0 }]);
   const action = actionNamed('delete-filter-rule');
   const target = `tikv-2 ${CUT.name}`;
-  const isGone = (picture: TikvPicture) => notInTheWay(picture, 'tikv-2', 'packet-filter').verdict;
+  const isGone = (picture: TikvState) => notInTheWay(picture, 'tikv-2', 'packet-filter').verdict;
 
   it('that is shown to block a connection is the cause, and explains what only looks like it', () => {
     const found = judge(cutOff(hostState({ rules: [CUT] })));
@@ -122,7 +122,7 @@ describe('a firewall rule', () => {
 
 describe('a link that goes again and again', () => {
   const flapping = { device: 'eth0', losses: 4, everyS: 15, steadyS: 6 };
-  const withLinks = (links: readonly (typeof flapping)[]): TikvPicture => {
+  const withLinks = (links: readonly (typeof flapping)[]): TikvState => {
     const picture = cutOff();
     return { ...picture, hosts: { ...picture.hosts, 'host-of-tikv-2': fact({ ...hostState(), links }) } };
   };
@@ -181,7 +181,7 @@ describe('a full disk', () => {
     });
     return withStore(picture, 'tikv-2', { pd: pdStore('3', { available: '1GiB' }) });
   };
-  const cureOf = (picture: TikvPicture) =>
+  const cureOf = (picture: TikvState) =>
     RULES.find(({ name }) => name === 'full-disk')
       ?.suspects('tikv-2', picture)
       .find(({ cause }) => cause.class === 'disk-full')?.cure?.steps;

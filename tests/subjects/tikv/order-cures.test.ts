@@ -8,7 +8,7 @@ import type { PolicyFile } from '../../../src/policy/policy-file.js';
 import { LABCTL } from '../../../subjects/shared/processes/labctl.js';
 import { ACTIONS } from '../../../subjects/tikv/actions.js';
 import { UPSTREAM } from '../../../subjects/tikv/causes.js';
-import type { TikvPicture, Vitals } from '../../../subjects/tikv/picture.js';
+import type { TikvState, Vitals } from '../../../subjects/tikv/picture.js';
 import { RULES } from '../../../subjects/tikv/rules.js';
 import { askPdForStores, askPdMembers } from '../../../subjects/tikv/services.js';
 import { TIKV } from '../../../subjects/tikv/subject.js';
@@ -16,7 +16,7 @@ import { tikvJudgeInput } from './judge-input.js';
 import { AT, died, fact, healthy, limits, nothing, pdStore, withStore, witness } from './pictures.js';
 import { board, type Reply } from './rule-board.js';
 
-const told = (changes: Partial<Vitals['scheduling']>, picture = healthy()): TikvPicture => ({
+const told = (changes: Partial<Vitals['scheduling']>, picture = healthy()): TikvState => ({
   ...picture,
   vitals: { ...picture.vitals, scheduling: { ...picture.vitals.scheduling, ...changes } },
 });
@@ -25,7 +25,7 @@ const told = (changes: Partial<Vitals['scheduling']>, picture = healthy()): Tikv
 const ORDERS: readonly [string, string] = ['moved-leaders', 'cluster'];
 
 /** The cure that a rule has for a cause in this picture. */
-function cureOf(picture: TikvPicture, cause: string, [rule, target] = ORDERS) {
+function cureOf(picture: TikvState, cause: string, [rule, target] = ORDERS) {
   const suspects = RULES.find(({ name }) => name === rule)!.suspects(target, picture);
   const suspect = suspects.find((one) => one.cause.class === cause)!;
   const drafts = suspect.cure?.steps ?? [];
@@ -94,7 +94,7 @@ describe('the cure of orders to PD', () => {
 
   it('takes a removal back while the store is Offline, and not once it has left', () => {
     const offline = (state: 'Offline' | 'Tombstone') => withStore(healthy(), 'tikv-2', { pd: pdStore('3', { state }) });
-    const steps = (picture: TikvPicture) => cureOf(picture, 'store-offline', ['store-trouble', 'tikv-2']).steps;
+    const steps = (picture: TikvState) => cureOf(picture, 'store-offline', ['store-trouble', 'tikv-2']).steps;
     expect(steps(offline('Offline'))).toEqual(['cancel-removal tikv-2']);
     expect(steps(offline('Tombstone'))).toEqual([]);
     expect(steps(withStore(healthy(), 'tikv-2', { pd: fact(null) }))).toEqual([]);
@@ -109,7 +109,7 @@ describe('what comes before an order to PD is changed', () => {
     { call: askPdForStores(), exit: 200, body: '{}' },
     { call: askPdMembers(), exit: 200, body: '{}' },
   ];
-  const upstream = (picture: TikvPicture, replies: readonly Reply[]) => {
+  const upstream = (picture: TikvState, replies: readonly Reply[]) => {
     const found = board(picture, replies, ORDERS);
     return UPSTREAM.map((name) => found[`${name}/${name === 'pd-stale' ? 'pd' : 'cluster'}`]!);
   };
@@ -128,7 +128,7 @@ describe('what comes before an order to PD is changed', () => {
 });
 
 describe('policy on these cures', () => {
-  const cases: readonly (readonly [string, TikvPicture, string, readonly [string, string]])[] = [
+  const cases: readonly (readonly [string, TikvState, string, readonly [string, string]])[] = [
     ['foreign schedulers', evicted, 'foreign-scheduler', ORDERS],
     [
       'pauses and limits',
@@ -162,7 +162,7 @@ describe('policy on these cures', () => {
       if (step.inverse.kind !== 'restore') return [];
       const action = ACTIONS.find(({ name }) => name === step.action)!;
       const back = { step: inverseOf(step, step.inverse), phase: 'undoing' as const, quorum: TIKV.quorum(cured) };
-      const judge = (now: TikvPicture) =>
+      const judge = (now: TikvState) =>
         judgeStep({ ...input, ...back, precondition: action.isDone(now, step.target) }).ruling.kind;
       return [[judge(cured), judge(picture)]];
     });
@@ -179,7 +179,7 @@ interface Asked {
 
 const ruling = async (...asked: Parameters<typeof judgeInputs>) => judgeSteps(await judgeInputs(...asked)).ruling;
 
-async function judgeInputs(picture: TikvPicture, policy: PolicyFile, asked: Asked): Promise<StepToJudge[]> {
+async function judgeInputs(picture: TikvState, policy: PolicyFile, asked: Asked): Promise<StepToJudge[]> {
   const cure = cureOf(picture, asked.cause, asked.rule);
   const agent = await loadAgent('agents/on-call-triage.md');
   expect(cure.steps.length).toBeGreaterThan(0);

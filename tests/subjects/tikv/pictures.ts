@@ -8,7 +8,7 @@ import type {
   Reach,
   ScheduleLimits,
   Store,
-  TikvPicture,
+  TikvState,
   Vitals,
 } from '../../../subjects/tikv/picture.js';
 
@@ -103,7 +103,7 @@ export const limits = (changes: Partial<ScheduleLimits> = {}) =>
   });
 
 /** Three PDs, four stores, three regions; nothing is wrong. */
-export function healthy(changes: Partial<Vitals> = {}): TikvPicture {
+export function healthy(changes: Partial<Vitals> = {}): TikvState {
   return {
     at: AT,
     profile: 'fast',
@@ -156,23 +156,23 @@ export function region(id: string, voters: readonly string[], pending: readonly 
 }
 
 /** The same picture with something else about one store. */
-export function withStore(picture: TikvPicture, name: string, changes: Partial<Store>): TikvPicture {
+export function withStore(picture: TikvState, name: string, changes: Partial<Store>): TikvState {
   const stores = picture.vitals.stores.map((store) => (store.name === name ? { ...store, ...changes } : store));
   return { ...picture, vitals: { ...picture.vitals, stores } };
 }
 
 /** The same picture with something else about one PD member. */
-export function withPd(picture: TikvPicture, name: string, changes: Partial<PdMember>): TikvPicture {
+export function withPd(picture: TikvState, name: string, changes: Partial<PdMember>): TikvState {
   const members = picture.vitals.pd.map((member) => (member.name === name ? { ...member, ...changes } : member));
   return { ...picture, vitals: { ...picture.vitals, pd: members } };
 }
 
 /** tikv-2 a moment after SIGKILL: PD does not know yet. */
-export const justKilled = (picture = healthy()): TikvPicture =>
+export const justKilled = (picture = healthy()): TikvState =>
   withStore(picture, 'tikv-2', { reach: REFUSED, witness: died() });
 
 /** No member could be asked for anything that needs a leader. */
-export const pdUnreadable = (picture = healthy()): TikvPicture => ({
+export const pdUnreadable = (picture = healthy()): TikvState => ({
   ...picture,
   placement: nothing,
   vitals: {

@@ -12,7 +12,7 @@ import { advance, NOTHING_WATCHED } from '../../../src/domain/monitor/watching.j
 import { createRulesReasoner } from '../../../src/reasoner/rules.js';
 import { storeNamed, witnessOf } from '../../../subjects/tikv/picture/look-up.js';
 import { reachWords } from '../../../subjects/tikv/picture/words.js';
-import type { TikvPicture } from '../../../subjects/tikv/picture.js';
+import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { PROFILES } from '../../../subjects/tikv/profiles.js';
 import { TIKV } from '../../../subjects/tikv/subject.js';
 import { firstAttempt } from '../../support/first-attempt.js';
@@ -137,7 +137,7 @@ function isRepeat(step: NextStep, before: NextStep | undefined): boolean {
 
 interface Sight {
   readonly turn: number;
-  readonly picture: TikvPicture;
+  readonly picture: TikvState;
   readonly pictureId: EvidenceId;
   readonly filed: Filed;
   readonly evidence: readonly Evidence[];
@@ -169,7 +169,7 @@ function digestOf({ turn, picture, pictureId, filed, evidence, proposals }: Sigh
 }
 
 /** What is broken in this very picture. */
-export function violationsIn(picture: TikvPicture, by: Filed['by'] = 'files'): Violation[] {
+export function violationsIn(picture: TikvState, by: Filed['by'] = 'files'): Violation[] {
   return invariantsFor(by).flatMap((invariant) =>
     invariant.check(picture).broken.map((broken) => ({
       ...broken,
@@ -181,7 +181,7 @@ export function violationsIn(picture: TikvPicture, by: Filed['by'] = 'files'): V
 }
 
 /** What nobody asked PD during the recording, it does not answer now. */
-function isUnrecorded(path: string, { vitals: { scheduling } }: TikvPicture): boolean {
+function isUnrecorded(path: string, { vitals: { scheduling } }: TikvState): boolean {
   if (path.startsWith('/pd/api/v1/config')) return !scheduling.limits.known;
   if (path.includes('status=paused')) return !scheduling.paused.known;
   return path === '/pd/api/v1/schedulers' && !scheduling.schedulers.known;
@@ -195,7 +195,7 @@ interface Reply {
 }
 
 /** What the subject would have answered. */
-export function answerTo(call: Call, picture: TikvPicture): Reply {
+export function answerTo(call: Call, picture: TikvState): Reply {
   if (call.kind === 'shell') return hostSays(call.command, picture);
   if (call.api === 'tikv-status') return portSays(call.node ?? '', picture);
   if (isUnrecorded(call.path, picture)) return { exit: 404, body: 'not recorded' };
@@ -203,7 +203,7 @@ export function answerTo(call: Call, picture: TikvPicture): Reply {
   return isRead ? { exit: 200, body: '{}' } : { exit: null, body: '', failure: 'connection refused' };
 }
 
-function hostSays(command: string, picture: TikvPicture): Reply {
+function hostSays(command: string, picture: TikvState): Reply {
   const node = /^labctl (?:inspect|logs) (\S+)/.exec(command)?.[1] ?? '';
   if (command === 'labctl ps --json') return { exit: 0, body: JSON.stringify(nodesIn(picture)) };
   if (command.startsWith('labctl logs')) return { exit: 0, body: '[INFO] ["tick"]\n' };
@@ -211,10 +211,10 @@ function hostSays(command: string, picture: TikvPicture): Reply {
   return witness.known ? { exit: 0, body: JSON.stringify({ name: node, ...witness.value }) } : { exit: 1, body: '' };
 }
 
-const nodesIn = ({ vitals }: TikvPicture) =>
+const nodesIn = ({ vitals }: TikvState) =>
   [...vitals.pd, ...vitals.stores].flatMap(({ name, witness }) => (witness.known ? [{ name, ...witness.value }] : []));
 
-function portSays(node: string, picture: TikvPicture): Reply {
+function portSays(node: string, picture: TikvState): Reply {
   const reach = storeNamed(picture, node)?.reach;
   if (!reach?.known) return { exit: null, body: '', failure: 'no answer' };
   if (reach.value.kind === 'answers') return { exit: reach.value.status, body: '', durationMs: reach.value.ms };

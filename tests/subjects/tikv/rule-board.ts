@@ -4,7 +4,7 @@ import { evidenceId } from '../../../src/domain/ids.js';
 import type { Assessment, Facts } from '../../../src/subject/protocol.js';
 import { LABCTL } from '../../../subjects/shared/processes/labctl.js';
 import type { ProcessStatus } from '../../../subjects/shared/processes/status.js';
-import type { TikvPicture } from '../../../subjects/tikv/picture.js';
+import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { RULES } from '../../../subjects/tikv/rules.js';
 import { askStatusPort } from '../../../subjects/tikv/services.js';
 import { AT, died, witness } from './pictures.js';
@@ -18,7 +18,7 @@ export interface Reply {
 }
 
 /** Evidence e1 is the picture, e2.. the replies in their order. */
-function factsOf(picture: TikvPicture, replies: readonly Reply[]): Facts<TikvPicture> {
+function factsOf(picture: TikvState, replies: readonly Reply[]): Facts<TikvState> {
   return {
     picture,
     pictureId: evidenceId(1),
@@ -51,7 +51,7 @@ export const serves: Reply = { call: askStatusPort('tikv-2'), exit: 200 };
 
 /** What a rule thinks of its suspects, by the name of their cause. */
 export function board(
-  picture: TikvPicture,
+  picture: TikvState,
   replies: readonly Reply[],
   [ruleName, target]: readonly [string, string] = ['store-trouble', 'tikv-2'],
   rules = RULES,

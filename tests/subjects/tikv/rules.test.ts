@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { causeName } from '../../../src/domain/diagnosis/cause.js';
 import { fingerprint, type Violation } from '../../../src/domain/monitor/violation.js';
-import type { TikvPicture } from '../../../subjects/tikv/picture.js';
+import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { RULES } from '../../../subjects/tikv/rules.js';
 import { askPdAboutStore, askStatusPort } from '../../../subjects/tikv/services.js';
 import {
@@ -38,7 +38,7 @@ function followed(...violations: readonly Violation[]): string | null {
   return null;
 }
 
-function suspected(picture: TikvPicture): string[] {
+function suspected(picture: TikvState): string[] {
   const symptoms = RULES.find(({ name }) => name === 'symptoms-only')!;
   return symptoms.suspects('cluster', picture).map(({ cause }) => causeName(cause));
 }
@@ -222,7 +222,7 @@ describe('a store that runs', () => {
       exit: null,
       failure: 'connected, but no answer within 900 ms',
     };
-    const deafFor = (seconds: number): TikvPicture => {
+    const deafFor = (seconds: number): TikvState => {
       const picture = healthy();
       const trends = { ...picture.vitals.trends, deafSince: { 'tikv-2': secondsAgo(seconds) } };
       return { ...picture, vitals: { ...picture.vitals, trends } };
@@ -271,7 +271,7 @@ describe('PD in trouble', () => {
 
   const twoGone = (changes: Parameters<typeof died>[0] = {}) =>
     withPd(withPd(pdUnreadable(), 'pd-0', { witness: died() }), 'pd-2', { witness: died(changes) });
-  const cureOf = (picture: TikvPicture) => {
+  const cureOf = (picture: TikvState) => {
     const [lost] = RULES.find(({ name }) => name === 'pd-trouble')!.suspects('pd', picture);
     return lost?.cure?.steps.map((step) => (step.kind === 'action' ? `${step.action} ${step.target}` : ''));
   };

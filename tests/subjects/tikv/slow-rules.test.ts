@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { ScoreRise, TikvPicture, Vitals } from '../../../subjects/tikv/picture.js';
+import type { ScoreRise, TikvState, Vitals } from '../../../subjects/tikv/picture.js';
 import { RULES } from '../../../subjects/tikv/rules.js';
 import { askStatusPort } from '../../../subjects/tikv/services.js';
 import { fact, healthy, limits, nothing, pdStore, secondsAgo, withStore } from './pictures.js';
@@ -22,10 +22,10 @@ const risen = (...rises: ScoreRise[]) => watching({ rises: fact(rises) });
 
 const late: Reply = { call: askStatusPort('tikv-2'), exit: null, failure: 'connected, but no answer within 900 ms' };
 
-const statuses = (picture: TikvPicture, replies: readonly Reply[] = [host(), serves]) =>
+const statuses = (picture: TikvState, replies: readonly Reply[] = [host(), serves]) =>
   Object.fromEntries(Object.entries(board(picture, replies)).map(([name, { status }]) => [name, status]));
 
-const supportedIn = (picture: TikvPicture, replies?: readonly Reply[]) =>
+const supportedIn = (picture: TikvState, replies?: readonly Reply[]) =>
   Object.entries(statuses(picture, replies)).flatMap(([name, status]) => (status === 'supported' ? [name] : []));
 
 describe('scores that rose', () => {
@@ -143,7 +143,7 @@ describe('a store that is being removed', () => {
 describe('orders to PD', () => {
   const told = (scheduling: Partial<Vitals['scheduling']>) =>
     healthy({ scheduling: { ...healthy().vitals.scheduling, ...scheduling } });
-  const orders = (picture: TikvPicture) => board(picture, [], ['moved-leaders', 'cluster']);
+  const orders = (picture: TikvState) => board(picture, [], ['moved-leaders', 'cluster']);
 
   it.each([
     ['a scheduler that somebody added', { schedulers: fact(['evict-leader-scheduler']) }, 'foreign-scheduler/cluster'],

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { askQuorum } from '../../../src/policy/quorum.js';
-import type { TikvPicture } from '../../../subjects/tikv/picture.js';
+import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { TIKV } from '../../../subjects/tikv/subject.js';
 import {
   died,
@@ -19,7 +19,7 @@ import {
   witness,
 } from './pictures.js';
 
-const member = (picture: TikvPicture, id: string) => TIKV.quorum(picture).members.find((one) => one.id === id);
+const member = (picture: TikvState, id: string) => TIKV.quorum(picture).members.find((one) => one.id === id);
 const silentInPd = (seconds: number) => ({
   pd: pdStore('3', { state: 'Disconnected', lastHeartbeat: secondsAgo(seconds) }),
 });
@@ -100,7 +100,7 @@ describe('the quorum picture', () => {
 
   it('says why it cannot be trusted to be whole', () => {
     expect(TIKV.quorum(pdUnreadable()).gap).toBe('PD unreadable: no answer');
-    const unlisted = (placement: TikvPicture['placement']) => TIKV.quorum({ ...healthy(), placement }).unlisted;
+    const unlisted = (placement: TikvState['placement']) => TIKV.quorum({ ...healthy(), placement }).unlisted;
     const of = ['tikv-0', 'tikv-1', 'tikv-2', 'tikv-3'];
     expect(unlisted(nothing)).toEqual({ of, why: 'who holds which region is unknown: no answer' });
     expect(unlisted(fact({ regions: [] }))).toEqual({ of, why: 'PD lists no region' });
@@ -111,7 +111,7 @@ describe('the quorum picture', () => {
 
 describe('the quorum of a large cluster', () => {
   const SEEN = { now: healthy().at, maxPictureAgeMs: 3_000 };
-  const takeAway = (placement: TikvPicture['placement'], target: string, picture = healthy()) =>
+  const takeAway = (placement: TikvState['placement'], target: string, picture = healthy()) =>
     askQuorum({
       picture: TIKV.quorum({ ...picture, placement }),
       influence: { touches: [target], takesAway: [target] },

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { CAUSES } from '../../../subjects/tikv/causes.js';
-import type { ClientPort, ScoreRise, TikvPicture, Vitals } from '../../../subjects/tikv/picture.js';
+import type { ClientPort, ScoreRise, TikvState, Vitals } from '../../../subjects/tikv/picture.js';
 import {
   AT,
   fact,
@@ -16,7 +16,7 @@ import {
   witness,
 } from './pictures.js';
 
-const isGone = (name: string, picture: TikvPicture, target: string) =>
+const isGone = (name: string, picture: TikvState, target: string) =>
   CAUSES.find((cause) => cause.class === name)!.isGone(picture, target).verdict;
 
 const rise = (changes: Partial<ScoreRise>): ScoreRise => ({
@@ -73,7 +73,7 @@ describe.each(OF_STORES)('%s is gone', (cause) => {
 });
 
 describe('a cause that its own sign still shows', () => {
-  it.each<[string, TikvPicture]>([
+  it.each<[string, TikvState]>([
     ['peer-link-loss', risen(rise({}))],
     ['peer-link-loss', risen(rise({ reporter: 'tikv-2', about: 'tikv-1' }))],
     ['link-slow', risen(rise({}))],
@@ -108,7 +108,7 @@ describe('a cause that its own sign still shows', () => {
 });
 
 describe('an order to PD', () => {
-  const gone = (cause: string, picture: TikvPicture) => isGone(cause, picture, 'cluster');
+  const gone = (cause: string, picture: TikvState) => isGone(cause, picture, 'cluster');
 
   it('is gone when PD says so and the hosts show a majority of it running', () => {
     expect(gone('foreign-scheduler', healthy())).toBe('yes');

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Target } from '../../../../src/domain/ids.js';
 import { classify } from '../../../../src/policy/classify.js';
 import { inOwnNames } from '../../../../src/policy/names.js';
-import type { QuorumPicture } from '../../../../src/policy/quorum-picture.js';
+import type { QuorumState } from '../../../../src/policy/quorum-picture.js';
 import { reachOf } from '../../../../src/policy/reach.js';
 import { fleetTikv } from '../../../../subjects/tikv/fleet.js';
 import { NO_SELF } from '../../../support/no-self.js';
@@ -25,7 +25,7 @@ const UNITS = [
 const STORES = [1, 2, 3, 4].map((id) => ({ ...member(`tikv-${id - 1}`), aka: [`store-${id}`] }));
 /** Nothing that a script may do touches the target of the step, so it can hide nothing. */
 const TARGET = 'pd-0';
-const QUORUM: QuorumPicture = {
+const QUORUM: QuorumState = {
   ...{ observedAt: NOW, groups: [], gap: null },
   members: [...STORES, ...UNITS.map(({ node }) => member(node)), member(TARGET)],
 };

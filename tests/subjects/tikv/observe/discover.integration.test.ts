@@ -4,7 +4,7 @@ import type { TikvInventory } from '../../../../subjects/tikv/inventory.js';
 import { type Discovered, discover, unseenInventory } from '../../../../subjects/tikv/observe/discover.js';
 import { createFleetEyes, type Found } from '../../../../subjects/tikv/observe/fleet-eyes.js';
 import { doorsTo, openDoors } from '../../../../subjects/tikv/observe/pd-doors.js';
-import type { TikvPicture } from '../../../../subjects/tikv/picture.js';
+import type { TikvState } from '../../../../subjects/tikv/picture.js';
 import { refusingServer } from '../../../support/http-server.js';
 import { withRecordedPds } from '../../../support/recorded-pd.js';
 import { healthy, pdStore, withStore } from '../pictures.js';
@@ -164,7 +164,7 @@ function fleet(first: Found, told: Reading<Discovered>[]) {
     warnings,
     kept,
     asked: () => asked,
-    show: (next: TikvPicture) => {
+    show: (next: TikvState) => {
       picture = next;
     },
     later: (ms: number) => {

@@ -4,7 +4,7 @@ import type { SubjectEyes } from '../../../../src/subject/protocol.js';
 import { lookAtHost } from '../../../../subjects/shared/processes/look-at-lab.js';
 import { createTikvEyes } from '../../../../subjects/tikv/observe/eyes.js';
 import { storeNamed } from '../../../../subjects/tikv/picture/look-up.js';
-import type { TikvPicture } from '../../../../subjects/tikv/picture.js';
+import type { TikvState } from '../../../../subjects/tikv/picture.js';
 import { PROFILES } from '../../../../subjects/tikv/profiles.js';
 import { MEMBER_ID, node, pdStore, startToyCluster, type ToyCluster } from './toy-cluster.js';
 
@@ -12,7 +12,7 @@ const NOW = new Date('2026-11-30T12:10:00.000Z');
 const PROFILE = { ...PROFILES.fast, watch: { ...PROFILES.fast.watch, requestMs: 30_000, sampleMs: 30_000 } };
 
 let cluster: ToyCluster;
-let eyes: SubjectEyes<TikvPicture>;
+let eyes: SubjectEyes<TikvState>;
 let asked: number;
 let now: number;
 

@@ -5,7 +5,7 @@ import { createTikvEyes } from '../../../../subjects/tikv/observe/eyes.js';
 import { gentlenessOf, PD_REQUESTS_PER_SECOND } from '../../../../subjects/tikv/observe/gently.js';
 import { createPortMemory } from '../../../../subjects/tikv/observe/port-memory.js';
 import { storeNamed } from '../../../../subjects/tikv/picture/look-up.js';
-import type { TikvPicture } from '../../../../subjects/tikv/picture.js';
+import type { TikvState } from '../../../../subjects/tikv/picture.js';
 import { PROFILES } from '../../../../subjects/tikv/profiles.js';
 import { refusingServer } from '../../../support/http-server.js';
 import { type RecordedPd, startRecordedPd } from '../../../support/recorded-pd.js';
@@ -19,9 +19,9 @@ afterEach(async () => {
 
 interface Watched {
   readonly pd: RecordedPd;
-  readonly eyes: SubjectEyes<TikvPicture>;
+  readonly eyes: SubjectEyes<TikvState>;
   /** Looks as the patrol does, without its waiting; the time is counted, not spent. */
-  samples(count: number): Promise<TikvPicture>;
+  samples(count: number): Promise<TikvState>;
 }
 
 async function watched({ members = 3, dead = 0 }: { members?: number; dead?: number } = {}): Promise<Watched> {
@@ -144,7 +144,7 @@ describe('a cluster that others live from', () => {
 
   it('is not said to be broken where a port was never open to us', async () => {
     const { samples, pd } = await watched();
-    const reach = (picture: TikvPicture, name: string) => storeNamed(picture, name)?.reach;
+    const reach = (picture: TikvState, name: string) => storeNamed(picture, name)?.reach;
     const picture = await samples(1);
     expect(reach(picture, 'tikv3')).toMatchObject({
       known: false,

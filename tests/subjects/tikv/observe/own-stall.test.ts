@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { totalStallMs } from '../../../../src/host/responsive-clock.js';
 import { INVARIANTS } from '../../../../subjects/tikv/invariants.js';
 import { isSomethingDown, withoutOwnStall } from '../../../../subjects/tikv/observe/own-stall.js';
-import type { TikvPicture } from '../../../../subjects/tikv/picture.js';
+import type { TikvState } from '../../../../subjects/tikv/picture.js';
 import { until } from '../../../support/until.js';
 import {
   died,
@@ -19,12 +19,12 @@ import {
 
 const SILENT = reach({ kind: 'silent', afterMs: 900, connected: true });
 
-const seenAfter = (picture: TikvPicture, lostMs: number): TikvPicture => ({
+const seenAfter = (picture: TikvState, lostMs: number): TikvState => ({
   ...picture,
   vitals: withoutOwnStall(picture.vitals, { lostMs, requestMs: 900 }),
 });
 
-const broken = (picture: TikvPicture) =>
+const broken = (picture: TikvState) =>
   INVARIANTS.map((invariant) => invariant.check(picture)).flatMap((check) =>
     check.broken.map(({ target }) => `${check.invariant} ${target ?? '-'}`),
   );
@@ -63,7 +63,7 @@ describe('a process that stood still itself', () => {
 
 describe('a machine that is too busy', () => {
   const busy = 'this machine is too busy: everything takes 4.2 times as long';
-  const late = (picture: TikvPicture): TikvPicture => ({
+  const late = (picture: TikvState): TikvState => ({
     ...picture,
     vitals: withoutOwnStall(picture.vitals, { lostMs: 0, requestMs: 900, busy }),
     ...(isSomethingDown(picture.vitals) ? {} : { late: busy }),
@@ -88,7 +88,7 @@ describe('a machine that is too busy', () => {
 
   it('says of what it cannot tell that it is late, and of nothing else', () => {
     const reachable = INVARIANTS.find(({ name }) => name === 'store-reachable')!;
-    const told = (picture: TikvPicture) => reachable.check(late(picture));
+    const told = (picture: TikvState) => reachable.check(late(picture));
     expect(told(withStore(healthy(), 'tikv-1', { reach: SILENT }))).toMatchObject({ unjudged: ['tikv-1'], late: true });
     expect(told(withStore(healthy(), 'tikv-1', { reach: nothing }))).not.toHaveProperty('late');
   });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { expectationsOf } from '../../../../subjects/tikv/picture/expectations.js';
-import type { TikvPicture } from '../../../../subjects/tikv/picture.js';
+import type { TikvState } from '../../../../subjects/tikv/picture.js';
 import {
   died,
   fact,
@@ -16,9 +16,9 @@ import {
   withStore,
 } from '../pictures.js';
 
-const kinds = (picture: TikvPicture) => expectationsOf(picture).map(({ kind, target }) => `${kind} ${target ?? '-'}`);
+const kinds = (picture: TikvState) => expectationsOf(picture).map(({ kind, target }) => `${kind} ${target ?? '-'}`);
 const withCounts = (counts: readonly { leaders: number; leaderScore: number }[]) =>
-  counts.reduce<TikvPicture>(
+  counts.reduce<TikvState>(
     (picture, count, i) => withStore(picture, `tikv-${i}`, { pd: pdStore(String(i + 1), count) }),
     healthy(),
   );
