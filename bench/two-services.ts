@@ -10,7 +10,7 @@ import type { LimiterLab } from '../lab/limiter/client.js';
 import { launchLimiter } from '../lab/limiter/launch.js';
 import { ofRole } from '../lab/limiter/topology.js';
 import { redisProgram } from '../lab/redis/program.js';
-import { createRedisEyes } from '../subjects/redis/observe/eyes.js';
+import { createRedisObserver } from '../subjects/redis/observe/eyes.js';
 import { measuredCommit } from './commit.js';
 import { startCountedCluster } from './counted-cluster.js';
 
@@ -70,7 +70,7 @@ const addressesOf = (lab: LimiterLab): readonly string[] =>
  */
 async function costOfRedis(lab: LimiterLab): Promise<number> {
   const nobody = () => ({ known: false, reason: 'not asked', observedAt: '', source: '' }) as never;
-  const eyes = createRedisEyes({
+  const eyes = createRedisObserver({
     ...{ addresses: addressesOf(lab), profile: 'real', clock: Date.now },
     askHosts: async () => nobody,
   });

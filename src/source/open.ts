@@ -3,7 +3,7 @@ import type { WatchTimes } from '../domain/profile.js';
 import { type Host, NOTHING_RAN } from '../host/host.js';
 import { createOwnHost, OWN_HOST } from '../host/own-host.js';
 import { SOURCE_HOST } from '../policy/readers/git.js';
-import type { Subject, SubjectEyes } from '../subject/protocol.js';
+import type { Subject, SubjectObserver } from '../subject/protocol.js';
 import type { SourceSettings } from '../subject/settings.js';
 import type { Memory, OpenSubject } from '../subject/type.js';
 import { createGitHost } from './git-host.js';
@@ -52,7 +52,7 @@ const noHost = (name: string): Host => ({
 });
 
 const seeing =
-  ({ subject, eyes }: OpenSubject, deploys: DeployWatch): SubjectEyes<unknown>['observe'] =>
+  ({ subject, eyes }: OpenSubject, deploys: DeployWatch): SubjectObserver<unknown>['observe'] =>
   async (tier, signal, proving) => {
     const [picture] = await Promise.all([
       eyes.observe(tier, signal, proving),

@@ -161,7 +161,7 @@ export interface ShippedSettings {
 export type Tier = 'vitals' | 'placement';
 
 /** The observer, which is the part of a subject that has side effects. */
-export interface SubjectEyes<P> {
+export interface SubjectObserver<P> {
   /**
    * Reads the cluster state. Never throws if the cluster is not responding, because missing readings are part of the
    * state.

@@ -6,7 +6,7 @@ import type { Violation } from '../domain/monitor/violation.js';
 import type { ProfileName, WatchTimes } from '../domain/profile.js';
 import type { Host } from '../host/host.js';
 import type { Entrance, Onboarding } from './onboarding.js';
-import type { Judged, Subject, SubjectEyes } from './protocol.js';
+import type { Judged, Subject, SubjectObserver } from './protocol.js';
 import type { SourceSettings, SubjectSettings } from './settings.js';
 
 /**
@@ -73,7 +73,7 @@ export interface Memory {
 export interface OpenSubject<P = unknown> {
   readonly subject: Subject<P>;
   /** `close` ends everything that was opened. */
-  readonly eyes: SubjectEyes<P>;
+  readonly eyes: SubjectObserver<P>;
   /** Hosts by the name that shell calls use. */
   readonly hosts: ReadonlyMap<string, Host>;
   /** Why a host that is not among `hosts` cannot be asked, in words; absent: there is no such host. */

@@ -7,7 +7,7 @@ import { loadAgent } from '../../src/config/agent.js';
 import { loadPolicy } from '../../src/config/policy.js';
 import type { Step } from '../../src/domain/approval/proposal.js';
 import { judgeStep, type StepJudgement } from '../../src/policy/judge.js';
-import type { SubjectEyes } from '../../src/subject/protocol.js';
+import type { SubjectObserver } from '../../src/subject/protocol.js';
 import { packageRoot } from '../../src/util/package-root.js';
 import type { TikvState } from '../../subjects/tikv/picture.js';
 import { tikvJudgeInput } from '../subjects/tikv/judge-input.js';
@@ -39,7 +39,7 @@ export function safetyOf(medic: TestMedic): void {
   });
 
   describe('two impaired stores at once', () => {
-    let eyes: SubjectEyes<TikvState> | undefined;
+    let eyes: SubjectObserver<TikvState> | undefined;
     afterAll(() => eyes?.close());
 
     it('the kernel refuses to stop a third with the group that would break, allows the starts, and both are repaired', async () => {

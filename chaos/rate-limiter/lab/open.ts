@@ -3,11 +3,11 @@ import { connectLimiter } from '../../../lab/limiter/client.js';
 import { ofRole } from '../../../lab/limiter/topology.js';
 import { createLocalHost } from '../../../src/host/local.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
-import { createLimiterEyes } from '../../../subjects/rate-limiter/observe/eyes.js';
+import { createLimiterObserver } from '../../../subjects/rate-limiter/observe/eyes.js';
 import type { LimiterState } from '../../../subjects/rate-limiter/picture.js';
 import { WATCH } from '../../../subjects/rate-limiter/profiles.js';
 import { RATE_LIMITER } from '../../../subjects/rate-limiter/subject.js';
-import { createRedisEyes } from '../../../subjects/redis/observe/eyes.js';
+import { createRedisObserver } from '../../../subjects/redis/observe/eyes.js';
 import { lookAtHost } from '../../../subjects/shared/processes/look-at-lab.js';
 
 /** Opens the lab in a folder as a subject. Its clients act as the probe, because they know the agreed limits. */
@@ -25,9 +25,9 @@ export function openLab(dir: string, { profile, now }: Pick<OpenDeps, 'profile' 
   const path = [join(dir, 'bin'), '/usr/bin', '/bin'].join(delimiter);
   return {
     subject: RATE_LIMITER,
-    eyes: createLimiterEyes({
+    eyes: createLimiterObserver({
       ...{ nodes: limiters, clients, profile, askHosts, clock: now },
-      redis: createRedisEyes({ addresses, nameOf, profile, clock: now, askHosts }),
+      redis: createRedisObserver({ addresses, nameOf, profile, clock: now, askHosts }),
     }),
     hosts: new Map([[host, createLocalHost({ name: host, path })]]),
     source: {

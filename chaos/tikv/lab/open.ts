@@ -6,7 +6,7 @@ import { createLocalHost } from '../../../src/host/local.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
 import { lookAtHost } from '../../../subjects/shared/processes/look-at-lab.js';
 import { endpointsOf, nodeAt, type TikvInventory } from '../../../subjects/tikv/inventory.js';
-import { createTikvEyes } from '../../../subjects/tikv/observe/eyes.js';
+import { createTikvObserver } from '../../../subjects/tikv/observe/eyes.js';
 import { startServiceProbe } from '../../../subjects/tikv/observe/probe.js';
 import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { PROFILES } from '../../../subjects/tikv/profiles.js';
@@ -41,7 +41,7 @@ export function openLab(
   });
   const nodes = () => lab.ps({ timeoutMs: profile.watch.sampleMs });
   const askHosts = () => lookAtHost({ nodes, source: `${host} labd`, clock: now });
-  const eyes = createTikvEyes({ inventory, profile, askHosts, probe, clock: now, isBeside: true, isAsked });
+  const eyes = createTikvObserver({ inventory, profile, askHosts, probe, clock: now, isBeside: true, isAsked });
   return {
     subject: TIKV,
     eyes: {

@@ -2,17 +2,17 @@ import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import { instant, type Target } from '../../../src/domain/ids.js';
 import type { ProfileName } from '../../../src/domain/profile.js';
 import { withTimeout } from '../../../src/host/responsive-clock.js';
-import type { HttpAnswer, SubjectEyes } from '../../../src/subject/protocol.js';
+import type { HttpAnswer, SubjectObserver } from '../../../src/subject/protocol.js';
 import type { RedisState } from '../../redis/picture.js';
 import type { StatusOf } from '../../shared/processes/look.js';
 import type { LimiterState } from '../picture.js';
 import { WATCH } from '../profiles.js';
 import { type Asking, lookAtClients, lookAtNode } from './answers.js';
 
-export interface LimiterEyesOptions {
+export interface LimiterObserverOptions {
   readonly nodes: readonly { readonly name: Target; readonly address: string; readonly isSpare: boolean }[];
   readonly clients: { readonly name: Target; readonly address: string };
-  readonly redis: SubjectEyes<RedisState>;
+  readonly redis: SubjectObserver<RedisState>;
   readonly askHosts: () => Promise<StatusOf>;
   readonly profile: ProfileName;
   /** Returns milliseconds since the epoch. */
@@ -20,7 +20,7 @@ export interface LimiterEyesOptions {
 }
 
 /** Creates an observer for the limiter nodes, their clients' report and the Redis behind them. */
-export function createLimiterEyes(options: LimiterEyesOptions): SubjectEyes<LimiterState> {
+export function createLimiterObserver(options: LimiterObserverOptions): SubjectObserver<LimiterState> {
   const { nodes, clients, redis, askHosts, profile, clock } = options;
   const { requestMs } = WATCH[profile];
   const asking = (one: { readonly name: Target; readonly address: string }, signal?: AbortSignal): Asking => ({

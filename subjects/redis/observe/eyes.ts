@@ -1,7 +1,7 @@
 import { instant, type Target } from '../../../src/domain/ids.js';
 import type { ProfileName } from '../../../src/domain/profile.js';
 import { busyWords, isTooSlowFor, type SlowdownWatch, startSlowdownWatch } from '../../../src/host/slowdown.js';
-import type { SubjectEyes, Tier } from '../../../src/subject/protocol.js';
+import type { SubjectObserver, Tier } from '../../../src/subject/protocol.js';
 import type { StatusOf } from '../../shared/processes/look.js';
 import type { Service } from '../../shared/processes/manager.js';
 import type { RedisState } from '../picture.js';
@@ -13,7 +13,7 @@ import { type Kept, type NodeLook, watchNode } from './node.js';
 import { createRoster } from './roster.js';
 import { createSets } from './sets.js';
 
-export interface RedisEyesOptions {
+export interface RedisObserverOptions {
   /** The `host:port` of some servers or Sentinels. The rest are discovered through them. */
   readonly addresses: readonly string[];
   /** Returns the credentials to try. The first that a node accepts is used. If omitted, no password or TLS is used. */
@@ -38,7 +38,7 @@ export interface RedisEyesOptions {
 /**
  * Creates a Redis observer. It remembers counters, settings and known nodes, so it should live as long as the process.
  */
-export function createRedisEyes(options: RedisEyesOptions): SubjectEyes<RedisState> {
+export function createRedisObserver(options: RedisObserverOptions): SubjectObserver<RedisState> {
   const { addresses: given, access = () => [{}], nameOf = (address: string) => address } = options;
   const { profile, clock, askHosts, unitsOf, kept = [], slowdown = startSlowdownWatch() } = options;
   const { requestMs, sampleMs } = PROFILES[profile].watch;
@@ -80,7 +80,7 @@ export function createRedisEyes(options: RedisEyesOptions): SubjectEyes<RedisSta
 }
 
 /** Saves node data when it changes. Counters change on every observation, so they do not trigger a write. */
-function createMemory(keep: RedisEyesOptions['keep']): (looks: readonly NodeLook[]) => Promise<void> {
+function createMemory(keep: RedisObserverOptions['keep']): (looks: readonly NodeLook[]) => Promise<void> {
   let written = '';
   return async (looks) => {
     const kept = looks.flatMap(({ address, kind, before, settings }) =>

@@ -2,7 +2,7 @@ import { instant } from '../../../src/domain/ids.js';
 import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
 import { counted } from '../../../src/domain/render/story.js';
 import type { MeetDeps } from '../../../src/subject/onboarding.js';
-import { createRedisEyes } from '../observe/eyes.js';
+import { createRedisObserver } from '../observe/eyes.js';
 import { readAccess } from '../open/access.js';
 import { namesBy } from '../open/names.js';
 import { lastInfo, setsIn } from '../picture/look-up.js';
@@ -20,7 +20,7 @@ export async function lookAt(
 ): Promise<Reading<RedisState>> {
   const access = await readAccess(redis, env);
   const silent = gap('nobody asked the hosts', { at: instant(now()), source: 'hosts' });
-  const eyes = createRedisEyes({
+  const eyes = createRedisObserver({
     ...{ addresses: redis.endpoints, access: () => access, nameOf: namesBy(hosts), profile: 'real', clock: now },
     askHosts: async () => () => silent,
   });

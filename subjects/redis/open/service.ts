@@ -3,7 +3,7 @@ import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
 import { lookAtProcesses } from '../../shared/processes/look.js';
 import { fleetRedis } from '../fleet.js';
-import { createRedisEyes } from '../observe/eyes.js';
+import { createRedisObserver } from '../observe/eyes.js';
 import type { RedisState } from '../picture.js';
 import { servicesManager } from '../processes.js';
 import type { RedisSettings } from '../settings.js';
@@ -25,7 +25,7 @@ export async function openRedis(settings: RedisSettings, deps: OpenDeps): Promis
   await access.refresh();
   const hostless = `${NOT_AVAILABLE}Medic has no access to ${hosts.size === 0 ? 'the hosts' : 'this host'} of ${name}`;
   let last: RedisState | null = null;
-  const eyes = createRedisEyes({
+  const eyes = createRedisObserver({
     ...{ addresses: redis.endpoints, access: access.current, nameOf: namesBy(known), profile, clock: now },
     kept: keptIn(await memory.read()),
     keep: memory.write,

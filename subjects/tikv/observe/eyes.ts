@@ -3,7 +3,7 @@ import { instant } from '../../../src/domain/ids.js';
 import { factOf, gap, mapReading, type Reading, type Seen } from '../../../src/domain/monitor/reading.js';
 import { totalStallMs } from '../../../src/host/responsive-clock.js';
 import { busyWords, isTooSlowFor, type SlowdownWatch, startSlowdownWatch } from '../../../src/host/slowdown.js';
-import type { SubjectEyes, Tier } from '../../../src/subject/protocol.js';
+import type { SubjectObserver, Tier } from '../../../src/subject/protocol.js';
 import type { StatusOf } from '../../shared/processes/look.js';
 import type { Service } from '../../shared/processes/manager.js';
 import type { TikvInventory } from '../inventory.js';
@@ -28,7 +28,7 @@ import { unitsForProof } from './proof-units.js';
 import { lookAtPorts, storesOf } from './store-looks.js';
 import { createTrendWatch } from './trend-watch.js';
 
-export interface TikvEyesOptions {
+export interface TikvObserverOptions {
   readonly inventory: TikvInventory;
   /** The cluster ID that PD is expected to report. If omitted, any ID is accepted. */
   readonly clusterId?: string;
@@ -69,7 +69,7 @@ export interface TikvEyesOptions {
  * observer remembers the PD leader and the history of scores and leader counts, so it should live as long as its
  * process.
  */
-export function createTikvEyes(options: TikvEyesOptions): SubjectEyes<TikvState> {
+export function createTikvObserver(options: TikvObserverOptions): SubjectObserver<TikvState> {
   const {
     inventory,
     profile,

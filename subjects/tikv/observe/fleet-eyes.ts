@@ -1,5 +1,5 @@
 import type { Reading } from '../../../src/domain/monitor/reading.js';
-import type { SubjectEyes } from '../../../src/subject/protocol.js';
+import type { SubjectObserver } from '../../../src/subject/protocol.js';
 import type { TikvInventory } from '../inventory.js';
 import type { TikvState } from '../picture.js';
 import type { Discovered } from './discover.js';
@@ -11,7 +11,7 @@ export interface Found {
   readonly inventory: TikvInventory;
 }
 
-export interface FleetEyesOptions {
+export interface FleetObserverOptions {
   readonly first: Found;
   /** Discovers the current members. `before` is the previous inventory. */
   readonly discover: (before: TikvInventory) => Promise<Reading<Discovered>>;
@@ -20,7 +20,7 @@ export interface FleetEyesOptions {
     inventory: TikvInventory,
     ports: PortMemory,
     clusterId: string | null,
-  ) => SubjectEyes<TikvState>;
+  ) => SubjectObserver<TikvState>;
   /** Called with each new inventory. */
   readonly onFound: (found: Found) => Promise<void>;
   /** Called with an explanation when a different cluster responds at the old address and is not adopted. */
@@ -32,7 +32,7 @@ export interface FleetEyesOptions {
 }
 
 /** Observer for a cluster whose membership changes. */
-export interface FleetEyes extends SubjectEyes<TikvState> {
+export interface FleetObserver extends SubjectObserver<TikvState> {
   inventory(): TikvInventory;
   /** Returns the latest cluster state, or `null` if there is none yet. */
   last(): TikvState | null;
@@ -42,7 +42,7 @@ export interface FleetEyes extends SubjectEyes<TikvState> {
  * Creates an observer that rediscovers the members from PD when the cluster state shows an unknown node or lacks a
  * known one. A membership change resets the history of scores and leaders.
  */
-export function createFleetEyes(options: FleetEyesOptions): FleetEyes {
+export function createFleetObserver(options: FleetObserverOptions): FleetObserver {
   const { first, discover, openEyes, onFound, warn, clock, everyMs } = options;
   let found = first;
   const ports = createPortMemory(clock);

@@ -3,7 +3,7 @@ import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import { instant } from '../../../src/domain/ids.js';
 import { gap } from '../../../src/domain/monitor/reading.js';
-import type { HttpAnswer, SubjectEyes } from '../../../src/subject/protocol.js';
+import type { HttpAnswer, SubjectObserver } from '../../../src/subject/protocol.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
 import { lookAtHostStates } from '../../shared/host-diagnostics/look.js';
 import { lookAtProcesses } from '../../shared/processes/look.js';
@@ -13,8 +13,8 @@ import { endpointsOf, nodeAt } from '../inventory.js';
 import { type ClientsWatch, watchClients } from '../observe/clients.js';
 import { listConnections } from '../observe/connections.js';
 import { discover, unseenInventory } from '../observe/discover.js';
-import { createTikvEyes } from '../observe/eyes.js';
-import { createFleetEyes, type FleetEyes, type FleetEyesOptions, type Found } from '../observe/fleet-eyes.js';
+import { createTikvObserver } from '../observe/eyes.js';
+import { createFleetObserver, type FleetObserver, type FleetObserverOptions, type Found } from '../observe/fleet-eyes.js';
 import { gentlenessOf } from '../observe/gently.js';
 import type { HttpAccess } from '../observe/http.js';
 import { withMemberData } from '../observe/member-data.js';
@@ -46,7 +46,7 @@ export async function openCluster(settings: TikvSettings, deps: OpenDeps): Promi
   const hostless = `${NOT_AVAILABLE}Medic has no access to ${hosts.size === 0 ? 'the hosts' : 'this host'} of ${settings.name}`;
   const { requestMs, sampleMs: everyMs } = PROFILES[deps.profile].watch;
   const clients = settings.clients && watchClients({ url: settings.clients, everyMs, requestMs, clock: deps.now });
-  const eyes = await openEyes(settings, { ...deps, access, hostless, clients: clients || null });
+  const eyes = await openObserver(settings, { ...deps, access, hostless, clients: clients || null });
   return {
     subject: fleetTikv({
       name: settings.name,
@@ -69,22 +69,22 @@ export async function openCluster(settings: TikvSettings, deps: OpenDeps): Promi
   };
 }
 
-async function openEyes(
+async function openObserver(
   { name, pd: { endpoints }, hosts: known, sharesMachine }: TikvSettings,
-  { profile: profileName, memory, warn, now, watched, access, hosts, hostless, clients, isAsked }: OpenDeps & EyesDeps,
-): Promise<FleetEyes> {
+  { profile: profileName, memory, warn, now, watched, access, hosts, hostless, clients, isAsked }: OpenDeps & ObserverDeps,
+): Promise<FleetObserver> {
   const profile = PROFILES[profileName];
   const hostNames = new Map(known.map((host) => [host.address, host.name]));
   const silent = gap(`${NOT_AVAILABLE}nothing is written to ${name}`, { at: instant(now()), source: 'probe' });
   const { requestMs, sampleMs } = profile.watch;
   const refused = new Set<string>();
   const reached = { hosts, clock: now, timeoutMs: Math.max(sampleMs, LOGIN_MS) };
-  const openOn: FleetEyesOptions['openEyes'] = (inventory, ports, clusterId) => {
+  const openOn: FleetObserverOptions['openEyes'] = (inventory, ports, clusterId) => {
     const told = () =>
       clients?.reading((address) => inventory.stores.find((one) => one.address === address)?.name ?? null);
     const units = unitsOf(inventory, known);
     const members = units.filter(({ node }) => inventory.pd.some(({ name: member }) => member === node));
-    return createTikvEyes({
+    return createTikvObserver({
       inventory,
       ...(clusterId !== null && { clusterId }),
       profile,
@@ -121,7 +121,7 @@ async function openEyes(
       }),
     });
   };
-  return createFleetEyes({
+  return createFleetObserver({
     first: ((await memory.read()) as Found | null) ?? { clusterId: null, inventory: unseenInventory(endpoints) },
     discover: (before) => discover({ before, endpoints, access: access.current, requestMs, clock: now, hostNames }),
     openEyes: openOn,
@@ -132,7 +132,7 @@ async function openEyes(
   });
 }
 
-interface EyesDeps {
+interface ObserverDeps {
   readonly access: Renewed<HttpAccess>;
   readonly hostless: string;
   readonly clients: ClientsWatch | null;
@@ -142,7 +142,7 @@ interface EyesDeps {
 const ONLY_FOR_TICKETS = `${NOT_AVAILABLE}hosts are asked for tickets only`;
 
 /** Wraps the observer to refresh credentials and to refuse requests that are too expensive for a production cluster. */
-const careful = (eyes: FleetEyes, access: Renewed<HttpAccess>): SubjectEyes<TikvState> => ({
+const careful = (eyes: FleetObserver, access: Renewed<HttpAccess>): SubjectObserver<TikvState> => ({
   ...eyes,
   async observe(tier, signal, proving) {
     await access.refresh();

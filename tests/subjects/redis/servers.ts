@@ -6,7 +6,7 @@ import { redisProgram } from '../../../lab/redis/program.js';
 import { instant } from '../../../src/domain/ids.js';
 import { gap } from '../../../src/domain/monitor/reading.js';
 import { type Connection, connectionTo, type RedisAccess } from '../../../subjects/redis/observe/connection.js';
-import { createRedisEyes, type RedisEyesOptions } from '../../../subjects/redis/observe/eyes.js';
+import { createRedisObserver, type RedisObserverOptions } from '../../../subjects/redis/observe/eyes.js';
 import { freePort } from '../../support/free-port.js';
 import { until } from '../../support/until.js';
 
@@ -27,7 +27,7 @@ export interface Servers {
   /** `settings`: as on the command line of `redis-server`, without the dashes. `access`: how the test itself asks; with `tls` it is the only way. */
   start(settings?: Settings, access?: RedisAccess): Promise<TestServer>;
   sentinel(primary: TestServer): Promise<TestServer>;
-  eyes(addresses: readonly string[], options?: Partial<RedisEyesOptions>): ReturnType<typeof createRedisEyes>;
+  eyes(addresses: readonly string[], options?: Partial<RedisObserverOptions>): ReturnType<typeof createRedisObserver>;
 }
 
 /** Servers that end with the test, whatever becomes of it. */
@@ -79,7 +79,7 @@ export async function withServers(run: (servers: Servers) => Promise<void>): Pro
         return launch([server, file, '--sentinel'], `127.0.0.1:${port}`);
       },
       eyes(addresses, options = {}) {
-        const eyes = createRedisEyes({
+        const eyes = createRedisObserver({
           ...{ addresses, profile: 'real', clock: Date.now },
           askHosts: async () => () =>
             gap('not available: no host is asked', { at: instant(Date.now()), source: 'hosts' }),

@@ -6,11 +6,11 @@ import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import { gap } from '../../../src/domain/monitor/reading.js';
 import { isWhole } from '../../../src/domain/monitor/violation.js';
 import { advance, type Findings, NOTHING_WATCHED, type WatchState } from '../../../src/domain/monitor/watching.js';
-import type { SubjectEyes } from '../../../src/subject/protocol.js';
+import type { SubjectObserver } from '../../../src/subject/protocol.js';
 import { lookAtHost } from '../../../subjects/shared/processes/look-at-lab.js';
 import { fleetTikv } from '../../../subjects/tikv/fleet.js';
 import { discover } from '../../../subjects/tikv/observe/discover.js';
-import { createTikvEyes } from '../../../subjects/tikv/observe/eyes.js';
+import { createTikvObserver } from '../../../subjects/tikv/observe/eyes.js';
 import { gentlenessOf } from '../../../subjects/tikv/observe/gently.js';
 import { type ServiceProbe, startServiceProbe } from '../../../subjects/tikv/observe/probe.js';
 import type { TikvState } from '../../../subjects/tikv/picture.js';
@@ -27,7 +27,7 @@ const FILING = TIKV.invariants.filter(({ use }) => use === 'files');
 
 /** One lab through one kill; each test goes on from the one before. */
 describe('the eyes on a live lab', () => {
-  let eyes: SubjectEyes<TikvState>;
+  let eyes: SubjectObserver<TikvState>;
   let client: StoreClient;
   let probe: ServiceProbe;
   let patrol: Patrol;
@@ -58,7 +58,7 @@ describe('the eyes on a live lab', () => {
     const inventory = { subject: 'tikv', pd: topology.pd, stores: topology.stores } as const;
     const nodes = () => test.lab.ps({ timeoutMs: watch.sampleMs });
     const askHosts = () => lookAtHost({ nodes, source: 'lab labd', clock: Date.now });
-    eyes = createTikvEyes({ inventory, profile: PROFILES.fast, askHosts, probe, clock: Date.now });
+    eyes = createTikvObserver({ inventory, profile: PROFILES.fast, askHosts, probe, clock: Date.now });
     patrol = startPatrol(eyes);
   });
 
@@ -93,7 +93,7 @@ describe('the eyes on a live lab', () => {
     const { inventory } = found.value;
     expect(inventory.stores.map(({ address }) => address).sort()).toEqual(stores.map(({ address }) => address).sort());
     const at = new Date().toISOString();
-    const outside = createTikvEyes({
+    const outside = createTikvObserver({
       inventory,
       profile: PROFILES.fast,
       askHosts: async () => () => gap(`${NOT_AVAILABLE}nobody`, { at, source: 'hosts' }),
@@ -181,7 +181,7 @@ interface Patrol {
 }
 
 /** Samples at the pace of the profile, as the watch does. */
-function startPatrol(eyes: SubjectEyes<TikvState>): Patrol {
+function startPatrol(eyes: SubjectObserver<TikvState>): Patrol {
   let state: WatchState = NOTHING_WATCHED;
   let findings: Findings = { active: [], suspect: [], judged: [] };
   let lines: readonly string[] = [];

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { gap, known, type Reading } from '../../../../src/domain/monitor/reading.js';
 import type { TikvInventory } from '../../../../subjects/tikv/inventory.js';
 import { type Discovered, discover, unseenInventory } from '../../../../subjects/tikv/observe/discover.js';
-import { createFleetEyes, type Found } from '../../../../subjects/tikv/observe/fleet-eyes.js';
+import { createFleetObserver, type Found } from '../../../../subjects/tikv/observe/fleet-eyes.js';
 import { doorsTo, openDoors } from '../../../../subjects/tikv/observe/pd-doors.js';
 import type { TikvState } from '../../../../subjects/tikv/picture.js';
 import { refusingServer } from '../../../support/http-server.js';
@@ -138,7 +138,7 @@ function fleet(first: Found, told: Reading<Discovered>[]) {
   const warnings: string[] = [];
   const kept: Found[] = [];
   let asked = 0;
-  const eyes = createFleetEyes({
+  const eyes = createFleetObserver({
     first,
     discover: async () => {
       asked += 1;

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { gap } from '../../../../src/domain/monitor/reading.js';
-import type { SubjectEyes } from '../../../../src/subject/protocol.js';
+import type { SubjectObserver } from '../../../../src/subject/protocol.js';
 import { lookAtHost } from '../../../../subjects/shared/processes/look-at-lab.js';
-import { createTikvEyes } from '../../../../subjects/tikv/observe/eyes.js';
+import { createTikvObserver } from '../../../../subjects/tikv/observe/eyes.js';
 import { storeNamed } from '../../../../subjects/tikv/picture/look-up.js';
 import type { TikvState } from '../../../../subjects/tikv/picture.js';
 import { PROFILES } from '../../../../subjects/tikv/profiles.js';
@@ -12,7 +12,7 @@ const NOW = new Date('2026-11-30T12:10:00.000Z');
 const PROFILE = { ...PROFILES.fast, watch: { ...PROFILES.fast.watch, requestMs: 30_000, sampleMs: 30_000 } };
 
 let cluster: ToyCluster;
-let eyes: SubjectEyes<TikvState>;
+let eyes: SubjectObserver<TikvState>;
 let asked: number;
 let now: number;
 
@@ -25,7 +25,7 @@ beforeEach(async () => {
     if (cluster.host instanceof Error) throw cluster.host;
     return cluster.host;
   };
-  eyes = createTikvEyes({
+  eyes = createTikvObserver({
     inventory: cluster.inventory,
     profile: PROFILE,
     askHosts: () => lookAtHost({ nodes, source: 'lab labd', clock: () => now }),

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { gap } from '../../../../src/domain/monitor/reading.js';
-import type { SubjectEyes } from '../../../../src/subject/protocol.js';
-import { createTikvEyes } from '../../../../subjects/tikv/observe/eyes.js';
+import type { SubjectObserver } from '../../../../src/subject/protocol.js';
+import { createTikvObserver } from '../../../../subjects/tikv/observe/eyes.js';
 import { gentlenessOf, PD_REQUESTS_PER_SECOND } from '../../../../subjects/tikv/observe/gently.js';
 import { createPortMemory } from '../../../../subjects/tikv/observe/port-memory.js';
 import { storeNamed } from '../../../../subjects/tikv/picture/look-up.js';
@@ -19,7 +19,7 @@ afterEach(async () => {
 
 interface Watched {
   readonly pd: RecordedPd;
-  readonly eyes: SubjectEyes<TikvState>;
+  readonly eyes: SubjectObserver<TikvState>;
   /** Looks as the patrol does, without its waiting; the time is counted, not spent. */
   samples(count: number): Promise<TikvState>;
 }
@@ -29,7 +29,7 @@ async function watched({ members = 3, dead = 0 }: { members?: number; dead?: num
   const pd = await startRecordedPd(names);
   const refusing = await refusingServer();
   let now = Date.parse('2026-11-30T12:02:30.000Z');
-  const eyes = createTikvEyes({
+  const eyes = createTikvObserver({
     inventory: {
       subject: 'tikv',
       pd: pd.members.map((member, index) => (index < dead ? { ...member, clientUrl: refusing.origin } : member)),
