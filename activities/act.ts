@@ -15,12 +15,12 @@ import { SHOWN_CHARACTERS, toAnswer, toOutcome } from './act-outcome.js';
 import { cancellation, stopIfCancelled } from './cancellation.js';
 import { beat } from './heartbeats.js';
 import { whyNot } from './permission.js';
-import { type Room, type Rooms, roomOf } from './room.js';
+import { type SubjectContext, type SubjectContexts, getSubjectContext } from './room.js';
 import { judgeInputFor, onFreshFacts, type RulingDeps } from './ruling.js';
 import { currentRun, journalKey } from './run-id.js';
 
 export interface ActDeps extends RulingDeps {
-  readonly rooms: Rooms;
+  readonly rooms: SubjectContexts;
   /** Journal directory on each host. */
   readonly journalDir: string;
   /** Journal for the HTTP calls that Medic sends itself. */
@@ -52,7 +52,7 @@ export function createAct(deps: ActDeps): ActActivities {
 }
 
 async function carryOutStep(deps: ActDeps, input: ActInput): Promise<ActOutcome> {
-  const room = roomOf(deps.rooms, actsOn(input));
+  const room = getSubjectContext(deps.rooms, actsOn(input));
   const key = { run: currentRun(), proposal: input.proposal, step: input.step, try: input.try };
   const journal = keyName(key);
   const refused = (reason: string, changes: readonly string[] = []): ActOutcome => ({
@@ -92,7 +92,7 @@ const isInverseOf = (seen: Basis, { describe, call }: Step): boolean =>
 
 interface Place {
   readonly deps: ActDeps;
-  readonly room: Room;
+  readonly room: SubjectContext;
   readonly key: JournalKey;
 }
 
@@ -144,7 +144,7 @@ async function keepOutput(
  */
 async function ruleAgain(
   deps: ActDeps,
-  room: Room,
+  room: SubjectContext,
   input: ActInput,
 ): Promise<{ readonly basis: Basis; readonly forbidden: string | null }> {
   try {
@@ -156,7 +156,7 @@ async function ruleAgain(
   }
 }
 
-function judgeAgain(deps: ActDeps, room: Room, input: ActInput): Promise<StepJudgement> {
+function judgeAgain(deps: ActDeps, room: SubjectContext, input: ActInput): Promise<StepJudgement> {
   const { plan: step, cause, agent } = input;
   const key = journalKey(currentRun(), input);
   const phase = input.undoes ? 'undoing' : 'remediating';

@@ -3,11 +3,11 @@ import type { Target } from '../src/domain/ids.js';
 import { classify, type Rules } from '../src/policy/classify.js';
 import type { Capacity, CommandClass } from '../src/policy/row.js';
 import { brokenIn } from './health.js';
-import type { Room } from './room.js';
+import type { SubjectContext } from './room.js';
 import type { Facts } from './ruling.js';
 
 export interface CapacityQuestion {
-  readonly room: Room;
+  readonly room: SubjectContext;
   readonly rules: Rules;
   readonly facts: Facts;
   readonly steps: readonly Step[];
@@ -47,7 +47,7 @@ function isAboutCapacity({ room, rules, step, sick }: Asked): boolean {
  * Returns a step's capacity classification. The call's classifier sets the minimum, and the catalogue action can be
  * stricter.
  */
-function capacityOf({ subject }: Room, step: Step, kind: CommandClass): Capacity | null {
+function capacityOf({ subject }: SubjectContext, step: Step, kind: CommandClass): Capacity | null {
   const action = subject.actions.find(({ name }) => name === step.action)?.capacity;
   const row = kind.kind === 'mutate' ? kind.capacity : undefined;
   return [action, row].includes('always') ? 'always' : (action ?? row ?? null);

@@ -4,12 +4,12 @@ import type { Admission, Ticket } from '../src/domain/ticket/ticket.js';
 import type { Archive } from '../src/evidence/archive.js';
 import type { DeskworkActivities, TicketNotice } from '../workflows/activity-contract.js';
 import type { DeskPort } from '../workflows/contract.js';
-import { type Rooms, roomOf } from './room.js';
+import { type SubjectContexts, getSubjectContext } from './room.js';
 import { currentEvent, currentRun, journalKey } from './run-id.js';
 import { storing } from './storing.js';
 
 export interface DeskworkDeps {
-  readonly rooms: Rooms;
+  readonly rooms: SubjectContexts;
   readonly desk: DeskPort;
   readonly archive: Archive;
   /** Returns the current admission settings. Called again for each ticket. */
@@ -45,7 +45,7 @@ export function createDeskwork(deps: DeskworkDeps): DeskworkActivities {
   const waitInARow = inARow(deps.now);
   return {
     async admit({ subject }) {
-      const { subject: kind, times } = roomOf(rooms, subject);
+      const { subject: kind, times } = getSubjectContext(rooms, subject);
       const causes = kind.causes.map((cause) => cause.class);
       const beginAfterMs = waitInARow();
       const waits = { ...(await deps.waits()), ...(beginAfterMs > 0 && { beginAfterMs }) };

@@ -17,13 +17,13 @@ import { basisHashOf, withCard } from './basis-hash.js';
 import { cancellation } from './cancellation.js';
 import { upstreamOf } from './capacity.js';
 import { brokenIn } from './health.js';
-import { type Room, type Rooms, roomOf, rulesOf } from './room.js';
+import { type SubjectContext, type SubjectContexts, getSubjectContext, rulesOf } from './room.js';
 import { type Facts, judgeInputFor, matterOf, onFreshFacts, type RulingDeps } from './ruling.js';
 import { currentRun } from './run-id.js';
 import { withTrial } from './trial.js';
 
 export interface JudgeDeps extends RulingDeps {
-  readonly rooms: Rooms;
+  readonly rooms: SubjectContexts;
   readonly onRuling: (kind: RulingKind) => void;
   /** Values to redact wherever they appear. */
   readonly secrets: readonly string[];
@@ -35,7 +35,7 @@ export interface JudgeDeps extends RulingDeps {
 export function createJudge(deps: JudgeDeps): JudgeActivities {
   return {
     async judge(asked): Promise<Judgement> {
-      const room = roomOf(deps.rooms, actsOn(asked));
+      const room = getSubjectContext(deps.rooms, actsOn(asked));
       const input = { ...asked, drafts: asked.drafts.flatMap((draft) => stepsOfPlaybook(room, draft)) };
       const unknown = input.drafts.find((draft) => isUnknownAction(room, draft));
       const judgement = unknown
@@ -51,7 +51,7 @@ export function createJudge(deps: JudgeDeps): JudgeActivities {
 
 async function rule(
   deps: JudgeDeps,
-  room: Room,
+  room: SubjectContext,
   { ticket, agent, phase, proposal, drafts, why = [], askFirst }: JudgeInput,
   facts: Facts,
 ): Promise<Judgement> {
@@ -103,13 +103,13 @@ const refusal = ({ proposal }: JudgeInput, reason: string): Judgement => ({
 });
 
 /** Expands a draft that names a playbook into all of the playbook's steps. */
-function stepsOfPlaybook({ subject }: Room, draft: StepDraft): readonly StepDraft[] {
+function stepsOfPlaybook({ subject }: SubjectContext, draft: StepDraft): readonly StepDraft[] {
   const playbook = draft.kind === 'action' && subject.playbooks?.find(({ name }) => name === draft.action);
   if (!playbook) return [draft];
   return Array.from({ length: playbook.steps }, (_, at) => ({ ...draft, action: `${playbook.name}/${at + 1}` }));
 }
 
-const isUnknownAction = ({ subject, patches }: Room, draft: StepDraft): boolean =>
+const isUnknownAction = ({ subject, patches }: SubjectContext, draft: StepDraft): boolean =>
   draft.kind === 'patch'
     ? patches === undefined
     : draft.kind === 'action' && !subject.actions.some((action) => action.name === draft.action);
@@ -118,7 +118,7 @@ const nameOf = (draft: StepDraft): string => (draft.kind === 'action' ? draft.ac
 
 function inputsFor(
   deps: JudgeDeps,
-  room: Room,
+  room: SubjectContext,
   ask: {
     readonly steps: readonly Step[];
     readonly phase: Phase;
@@ -137,7 +137,7 @@ const CALL_TIMEOUT_MS = 30_000;
 
 /** Converts a draft to a step. Returns `null` if the action is not in the catalogue. */
 function toStep(
-  { subject }: Room,
+  { subject }: SubjectContext,
   { picture }: Facts,
   draft: Exclude<StepDraft, { kind: 'patch' }>,
   rules: Rules,

@@ -10,18 +10,18 @@ import { expectedLooks } from '../src/reasoner/rules/expected.js';
 import type { LookActivities, StateObservation } from '../workflows/activity-contract.js';
 import { cancellation } from './cancellation.js';
 import { brokenIn, unknownIn } from './health.js';
-import { type Room, type Rooms, roomOf } from './room.js';
+import { type SubjectContext, type SubjectContexts, getSubjectContext } from './room.js';
 import { currentRun } from './run-id.js';
 import { storing } from './storing.js';
 
 export interface LookDeps {
-  readonly rooms: Rooms;
+  readonly rooms: SubjectContexts;
   readonly evidence: EvidenceStore;
   /** Values to redact wherever they appear. */
   readonly secrets: readonly string[];
   readonly now: () => number;
   /** Returns the reason for refusing a call, or `null` if the call is read-only and may run. */
-  readonly refuses: (room: Room, call: Call) => string | null;
+  readonly refuses: (room: SubjectContext, call: Call) => string | null;
   readonly onLook: (call: Call) => void;
 }
 
@@ -38,7 +38,7 @@ export function createLook(deps: LookDeps): Pick<LookActivities, 'look' | 'lookA
 
   return {
     async look({ ticket, id, call }): Promise<Evidence> {
-      const room = roomOf(deps.rooms, subjectOf(ticket));
+      const room = getSubjectContext(deps.rooms, subjectOf(ticket));
       const began = deps.now();
       const answer = masked(room, call, await ask(deps, room, call));
       deps.onLook(call);
@@ -59,7 +59,7 @@ export function createLook(deps: LookDeps): Pick<LookActivities, 'look' | 'lookA
     },
 
     async lookAtPicture({ ticket, id, about = [], expects }): Promise<StateObservation> {
-      const room = roomOf(deps.rooms, subjectOf(ticket));
+      const room = getSubjectContext(deps.rooms, subjectOf(ticket));
       const began = deps.now();
       const picture = await room.eyes.observe('placement', cancellation());
       const lines = room.subject.summary(picture);
@@ -93,7 +93,7 @@ export function createLook(deps: LookDeps): Pick<LookActivities, 'look' | 'lookA
  * gets all initial queries to save a paid turn.
  */
 function firstLooks(
-  { subject, reasoner }: Room,
+  { subject, reasoner }: SubjectContext,
   {
     violations,
     picture,
@@ -112,17 +112,17 @@ function isGood(call: Call, { exit, failure }: Answer): boolean {
 }
 
 /** Redacts customer data from the response. */
-const masked = ({ subject }: Room, call: Call, answer: Answer): Answer => ({
+const masked = ({ subject }: SubjectContext, call: Call, answer: Answer): Answer => ({
   ...answer,
   body: subject.maskAnswer?.(call, answer.body) ?? answer.body,
 });
 
 type Answer = Pick<Parameters<typeof describeEvidence>[0], 'host' | 'exit' | 'body' | 'failure'>;
 
-const ask = (deps: LookDeps, room: Room, call: Call): Promise<Answer> =>
+const ask = (deps: LookDeps, room: SubjectContext, call: Call): Promise<Answer> =>
   call.kind === 'shell' ? askHost(deps, room, call) : askHttp(deps, room, call);
 
-async function askHttp(deps: LookDeps, room: Room, call: Extract<Call, { kind: 'http' }>): Promise<Answer> {
+async function askHttp(deps: LookDeps, room: SubjectContext, call: Extract<Call, { kind: 'http' }>): Promise<Answer> {
   const refused = deps.refuses(room, call);
   if (refused) return noAnswer(call.node ?? call.api, refused);
   const answer = await room.eyes.http(call, cancellation());
@@ -134,7 +134,7 @@ async function askHttp(deps: LookDeps, room: Room, call: Extract<Call, { kind: '
   };
 }
 
-async function askHost(deps: LookDeps, room: Room, call: Extract<Call, { kind: 'shell' }>): Promise<Answer> {
+async function askHost(deps: LookDeps, room: SubjectContext, call: Extract<Call, { kind: 'shell' }>): Promise<Answer> {
   const host = room.hosts.get(call.host);
   if (!host) return noAnswer(call.host, room.hostless ?? `no host named ${call.host}`);
   const refused = deps.refuses(room, call);

@@ -3,11 +3,11 @@ import type { OddSetting } from '../src/domain/diagnosis/memory.js';
 import { instant, subjectOf } from '../src/domain/ids.js';
 import type { KnowledgeBase } from '../src/knowledge/knowledge.js';
 import type { MemoryActivities } from '../workflows/activity-contract.js';
-import { type Rooms, roomOf } from './room.js';
+import { type SubjectContexts, getSubjectContext } from './room.js';
 import { storing } from './storing.js';
 
 export interface MemoryDeps {
-  readonly rooms: Rooms;
+  readonly rooms: SubjectContexts;
   readonly knowledge: KnowledgeBase;
   /**
    * Returns a subject's non-default settings and what is known about them. Does not throw if the subject is not
@@ -25,7 +25,7 @@ export function createMemory({ rooms, knowledge, settings, now }: MemoryDeps): M
   return {
     async recall({ ticket, violations }) {
       const subject = subjectOf(ticket);
-      const { causes } = roomOf(rooms, subject).subject;
+      const { causes } = getSubjectContext(rooms, subject).subject;
       const question = { subject, violations, causes, now: instant(now()) };
       const [found, odd] = await Promise.all([knowledge.recall(question), settings(subject)]);
       const named = odd.map(async (one): Promise<OddSetting> => {

@@ -1,7 +1,7 @@
 import type { Patch } from '../src/domain/approval/patch.js';
 import type { Ruling, StepRuling } from '../src/domain/approval/proposal.js';
 import { fitToShow, withoutSecrets } from '../src/domain/text/clean.js';
-import type { Room } from './room.js';
+import type { SubjectContext } from './room.js';
 
 /** Dependencies shared by all dry runs of a step. */
 export interface TrialDeps {
@@ -15,7 +15,7 @@ export interface TrialDeps {
  * forbidden, so it never reaches an approver.
  */
 export async function withPatchTrial(
-  { patches }: Pick<Room, 'patches'>,
+  { patches }: Pick<SubjectContext, 'patches'>,
   { patch, ruled }: { readonly patch: Patch; readonly ruled: StepRuling },
   { secrets, signal }: TrialDeps,
 ): Promise<StepRuling> {

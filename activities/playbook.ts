@@ -1,9 +1,9 @@
 import type { PolicyFile } from '../src/policy/policy-file.js';
 import type { PlaybookActivities } from '../workflows/activity-contract.js';
-import type { Rooms } from './room.js';
+import type { SubjectContexts } from './room.js';
 
 export interface PlaybookDeps {
-  readonly rooms: Rooms;
+  readonly rooms: SubjectContexts;
   /** Returns a subject's current policy. */
   readonly policy: (subject: string) => Promise<PolicyFile>;
 }

@@ -9,27 +9,27 @@ import type { TicketTimes } from '../workflows/contract.js';
  * A subject and everything that activities need to work on it. `P` is the subject's cluster state, which activities
  * only pass from its observer to its pure functions.
  */
-export interface Room<P = unknown> extends OpenSubject<P> {
+export interface SubjectContext<P = unknown> extends OpenSubject<P> {
   readonly reasoner: Reasoner;
   readonly watch: WatchTimes;
   readonly times: TicketTimes;
 }
 
 /** This worker's subject contexts, keyed by subject name. */
-export type Rooms = ReadonlyMap<string, Room>;
+export type SubjectContexts = ReadonlyMap<string, SubjectContext>;
 
 /**
  * Returns a subject's context. Throws if this worker is not configured for the subject, in which case a retry on
  * another worker may succeed.
  */
-export function roomOf(rooms: Rooms, subject: string): Room {
+export function getSubjectContext(rooms: SubjectContexts, subject: string): SubjectContext {
   const room = rooms.get(subject);
   if (!room) throw new Error(`this worker has no subject named ${subject}`);
   return room;
 }
 
 /** Returns the rules used to classify calls to this subject. */
-export const rulesOf = ({ subject, endpoints, hosts }: Room, self: SelfScope): Rules => ({
+export const rulesOf = ({ subject, endpoints, hosts }: SubjectContext, self: SelfScope): Rules => ({
   commandRows: subject.commandRows,
   httpRows: subject.httpRows,
   self,

@@ -13,7 +13,7 @@ import type { QuorumState } from '../src/policy/quorum-picture.js';
 import type { SelfScope } from '../src/policy/rows/self.js';
 import type { Judged } from '../src/subject/protocol.js';
 import type { DeskPort } from '../workflows/contract.js';
-import { type Room, rulesOf } from './room.js';
+import { type SubjectContext, rulesOf } from './room.js';
 
 export interface RulingDeps {
   readonly desk: Pick<DeskPort, 'recentRuns'>;
@@ -50,7 +50,7 @@ const LOOK_AGAIN_MS = 500;
  * not delayed.
  */
 export async function onFreshFacts<R extends { readonly ruling: Ruling }>(
-  room: Room,
+  room: SubjectContext,
   { now, signal }: { readonly now: () => number; readonly signal?: AbortSignal },
   rule: (facts: Facts) => Promise<R>,
 ): Promise<R> {
@@ -85,7 +85,7 @@ const mayTellMore = ({ gap, unlisted }: QuorumState): boolean =>
  */
 export async function judgeInputFor(
   { desk, policy, agent, authority, self, now }: RulingDeps,
-  room: Room,
+  room: SubjectContext,
   ask: {
     readonly step: Step;
     readonly phase: Phase;
@@ -135,7 +135,7 @@ export async function judgeInputFor(
  * deployed it.
  */
 function patchState(
-  { patches }: Room,
+  { patches }: SubjectContext,
   { step, phase, facts }: { readonly step: Step; readonly phase: Phase; readonly facts: Facts },
 ): Judged | null {
   if (!step.patch || !patches) return null;
@@ -155,7 +155,7 @@ export async function matterOf(
 
 async function recentActs(
   desk: RulingDeps['desk'],
-  room: Room,
+  room: SubjectContext,
   policy: PolicyFile,
   { step, agent, except }: { readonly step: Step; readonly agent: string; readonly except?: string },
 ): Promise<number> {

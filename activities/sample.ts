@@ -7,10 +7,10 @@ import type { Judged } from '../src/subject/protocol.js';
 import type { LookActivities } from '../workflows/activity-contract.js';
 import { cancellation } from './cancellation.js';
 import { brokenIn, gapsIn } from './health.js';
-import { type Room, type Rooms, roomOf } from './room.js';
+import { type SubjectContext, type SubjectContexts, getSubjectContext } from './room.js';
 
 export interface SampleDeps {
-  readonly rooms: Rooms;
+  readonly rooms: SubjectContexts;
   readonly now: () => number;
 }
 
@@ -21,7 +21,7 @@ export interface SampleDeps {
 export function createSample({ rooms, now }: SampleDeps): Pick<LookActivities, 'sample'> {
   return {
     async sample({ ticket, subject, cause, concern = EVERYTHING }): Promise<ProofSample> {
-      const room = roomOf(rooms, actsOn({ ticket, subject }));
+      const room = getSubjectContext(rooms, actsOn({ ticket, subject }));
       const at = instant(now());
       const picture = await room.eyes.observe('placement', cancellation(), cause);
       const all = brokenIn(room.subject, picture, at).filter((one) => speaksAgainst(room, concern, one));
@@ -55,7 +55,7 @@ const EVERYTHING: Concern = { targets: [], before: [] };
  * Checks whether a violation counts against the repair, because the ticket covers it or the action could have caused
  * it. Unrelated configuration changes do not count.
  */
-function speaksAgainst({ subject }: Room, concern: Concern, violation: Violation): boolean {
+function speaksAgainst({ subject }: SubjectContext, concern: Concern, violation: Violation): boolean {
   if (isAbout(concern, violation)) return true;
   const isOrdered = subject.invariants.some(({ name, ordered }) => ordered && name === violation.invariant);
   return !isOrdered && mayBeHarm(concern, violation);
@@ -65,7 +65,7 @@ function speaksAgainst({ subject }: Room, concern: Concern, violation: Violation
  * Excludes non-critical violations on targets that an operator has deliberately stopped, which would otherwise cause
  * the repair to be rolled back. Whether the cause is gone is checked separately.
  */
-function asWanted(room: Room, picture: unknown, all: readonly Violation[]) {
+function asWanted(room: SubjectContext, picture: unknown, all: readonly Violation[]) {
   const expected = room.subject.expectations?.(picture) ?? [];
   const whyWanted = ({ target, severity }: Violation): string | undefined =>
     severity === 'critical' || target === null ? undefined : expected.find((e) => e.target === target)?.reason;
@@ -74,7 +74,7 @@ function asWanted(room: Room, picture: unknown, all: readonly Violation[]) {
 }
 
 /** Checks whether the cause is gone. The cause `other` has no test, so its result is always unknown. */
-function causeGone(room: Room, picture: unknown, cause: { class: string; target: string }): Judged {
+function causeGone(room: SubjectContext, picture: unknown, cause: { class: string; target: string }): Judged {
   const known = room.subject.causes.find((c) => c.class === cause.class);
   return known?.isGone(picture, cause.target) ?? { verdict: 'unknown', reason: `no test for the cause ${cause.class}` };
 }

@@ -6,11 +6,11 @@ import { createJournal, type JournalEntry, type JournalKey, keyName } from '../s
 import type { Judged } from '../src/subject/protocol.js';
 import type { LookActivities, Settled } from '../workflows/activity-contract.js';
 import { cancellation } from './cancellation.js';
-import { type Room, type Rooms, roomOf } from './room.js';
+import { type SubjectContext, type SubjectContexts, getSubjectContext } from './room.js';
 import { currentRun } from './run-id.js';
 
 export interface SettleDeps {
-  readonly rooms: Rooms;
+  readonly rooms: SubjectContexts;
   readonly journalDir: string;
   readonly httpJournal: HttpJournal;
 }
@@ -25,7 +25,7 @@ export function createSettle(deps: SettleDeps): Pick<LookActivities, 'settle'> {
   return {
     async settle({ ticket, subject, proposal, step, try: attempt, plan, isGivenUp }): Promise<Settled> {
       const look = isGivenUp ? 'close' : 'read';
-      const room = roomOf(deps.rooms, actsOn({ ticket, subject }));
+      const room = getSubjectContext(deps.rooms, actsOn({ ticket, subject }));
       const key = { run: currentRun(), proposal, step, try: attempt };
       const found = await (plan.call.kind === 'shell'
         ? onHost({ deps, room, key, look, host: plan.call.host })
@@ -48,7 +48,7 @@ interface Found extends Pick<Settled, 'entry' | 'exit'> {
 
 interface OnHost {
   readonly deps: SettleDeps;
-  readonly room: Room;
+  readonly room: SubjectContext;
   readonly key: JournalKey;
   readonly look: 'read' | 'close';
   readonly host: string;
@@ -85,7 +85,7 @@ interface Asked {
 
 /** Checks whether a step took effect. The result is unknown for a call that is not a catalogue action. */
 async function whetherDone(
-  room: Room,
+  room: SubjectContext,
   plan: Pick<Step, 'action' | 'target'>,
   { found, isUndo }: Asked,
 ): Promise<Judged> {

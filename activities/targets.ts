@@ -1,15 +1,15 @@
 import type { LookActivities } from '../workflows/activity-contract.js';
 import { cancellation } from './cancellation.js';
-import { type Rooms, roomOf } from './room.js';
+import { type SubjectContexts, getSubjectContext } from './room.js';
 
 /**
  * Creates the activity that lists a subject's current member names, which are the valid targets of a maintenance
  * window.
  */
-export function createTargets({ rooms }: { readonly rooms: Rooms }): Pick<LookActivities, 'targets'> {
+export function createTargets({ rooms }: { readonly rooms: SubjectContexts }): Pick<LookActivities, 'targets'> {
   return {
     async targets({ subject: name }) {
-      const { subject, eyes } = roomOf(rooms, name);
+      const { subject, eyes } = getSubjectContext(rooms, name);
       const { members } = subject.quorum(await eyes.observe('placement', cancellation()));
       return members.map(({ id }) => id);
     },

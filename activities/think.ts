@@ -6,13 +6,13 @@ import type { Attempt, ModelFailureNote, ReasonerTools } from '../src/reasoner/r
 import type { ThinkActivities } from '../workflows/activity-contract.js';
 import { cancellation, stopIfCancelled } from './cancellation.js';
 import { beat } from './heartbeats.js';
-import type { Room } from './room.js';
+import type { SubjectContext } from './room.js';
 import { currentRun } from './run-id.js';
 import { notStored } from './storing.js';
 
 export interface ThinkDeps {
   /** Subject contexts keyed by subject name, or by agent name for an agent run. */
-  readonly rooms: ReadonlyMap<string, Pick<Room, 'reasoner'>>;
+  readonly rooms: ReadonlyMap<string, Pick<SubjectContext, 'reasoner'>>;
   readonly evidence: EvidenceStore;
   /** Called once for each model failure. */
   readonly onFailure?: (failure: ModelFailureNote) => void;

@@ -2,7 +2,7 @@ import { type Ruling, type Step, type StepRuling, worst } from '../src/domain/ap
 import { fitToShow } from '../src/domain/text/clean.js';
 import { collect, whyNoExit } from '../src/host/collect.js';
 import { type TrialDeps, withPatchTrial } from './patch-trial.js';
-import type { Room } from './room.js';
+import type { SubjectContext } from './room.js';
 
 /** Dry-run timeout. Must be shorter than the timeout of the policy activity. */
 const TRIAL_MS = 40_000;
@@ -15,7 +15,7 @@ const LONGEST_LINE = 200;
  * policy pre-approved it.
  */
 export async function withTrial(
-  room: Pick<Room, 'subject' | 'hosts' | 'patches'>,
+  room: Pick<SubjectContext, 'subject' | 'hosts' | 'patches'>,
   { step, ruled, picture }: { readonly step: Step; readonly ruled: StepRuling; readonly picture: unknown },
   deps: TrialDeps,
 ): Promise<StepRuling> {

@@ -11,10 +11,10 @@ import type { WatchActivities } from '../workflows/activity-contract.js';
 import type { DeskPort } from '../workflows/contract.js';
 import { cancellation, stopIfCancelled } from './cancellation.js';
 import { beat } from './heartbeats.js';
-import { type Room, type Rooms, roomOf } from './room.js';
+import { type SubjectContext, type SubjectContexts, getSubjectContext } from './room.js';
 
 export interface WatchDeps {
-  readonly rooms: Rooms;
+  readonly rooms: SubjectContexts;
   readonly desk: DeskPort;
   readonly now: () => number;
   /**
@@ -61,7 +61,7 @@ export function createWatch(deps: WatchDeps): WatchActivities {
   const histories = new Map<string, CheckHistories>();
   return {
     async watch({ subject }) {
-      const room = roomOf(deps.rooms, subject);
+      const room = getSubjectContext(deps.rooms, subject);
       const stop = beat(BEAT_MS);
       const end = deps.share?.begin(subject);
       try {
@@ -74,7 +74,7 @@ export function createWatch(deps: WatchDeps): WatchActivities {
   };
 }
 
-async function watchSubject(deps: WatchDeps, room: Room, histories: Map<string, CheckHistories>): Promise<void> {
+async function watchSubject(deps: WatchDeps, room: SubjectContext, histories: Map<string, CheckHistories>): Promise<void> {
   const subject = room.subject.name;
   const definitions = room.subject.invariants.filter(({ use }) => use === 'files');
   const context = Context.current();
@@ -130,7 +130,7 @@ const isCalm = ({ active, suspect }: Findings): boolean => active.length + suspe
  * Creates a reporter that sends findings when they change and as a keep-alive. A failed report is retried with the next
  * sample.
  */
-function createReporter({ desk, now, warn }: WatchDeps, { name: subject, rules }: Room['subject']) {
+function createReporter({ desk, now, warn }: WatchDeps, { name: subject, rules }: SubjectContext['subject']) {
   const watch = randomUUID();
   const givenOutMs = Context.current().info.currentAttemptScheduledTimestampMs;
   let seq = 0;

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { createLook } from '../../activities/look.js';
-import { type Rooms, roomOf } from '../../activities/room.js';
+import { type SubjectContexts, getSubjectContext } from '../../activities/room.js';
 import { createThink } from '../../activities/think.js';
 import type { BudgetPort } from '../../src/domain/budget/reservation.js';
 import type { Digest } from '../../src/domain/diagnosis/digest.js';
@@ -25,7 +25,7 @@ import { runningSettings } from '../instance/running-settings.js';
 import { NAMESPACE } from '../instance/start-temporal.js';
 import { workerSettings } from '../instance/start-worker.js';
 import { inActivity } from '../replay/whatif/activity-context.js';
-import { openRooms } from '../worker/rooms.js';
+import { openSubjectContexts } from '../worker/rooms.js';
 import { selfScope, whyNoRead } from '../worker/self-scope.js';
 import type { WorkerSettings } from '../worker/settings.js';
 
@@ -59,7 +59,7 @@ function payNothing(): Promise<never> {
  * is persisted.
  */
 export interface Inquiry {
-  readonly rooms: Rooms;
+  readonly rooms: SubjectContexts;
   /** Stores the bodies of query results. */
   readonly evidence: EvidenceStore;
   look(subject: string, call: Call): Promise<Evidence>;
@@ -82,7 +82,7 @@ export async function withInquiry<T>(options: InquiryOptions, ask: (inquiry: Inq
   try {
     const evidence = createOverlayStore({});
     const secrets = ownSecrets(process.env);
-    const { rooms, close } = await openRooms(
+    const { rooms, close } = await openSubjectContexts(
       { ...settings, stateDir, reasoner },
       {
         ...{ evidence, secrets, now: Date.now, files: contentFiles(), env: process.env, warn: options.warn },
@@ -132,7 +132,7 @@ function createInquiry({ settings, ...deps }: Parts): Inquiry {
       const isNew = !met.has(subject);
       met.add(subject);
       for (let more = isNew ? MAX_OBSERVATIONS - 1 : 0; more > 0 && seen.unknown.length > 0; more--) {
-        await pause(roomOf(deps.rooms, subject).watch.sampleMs);
+        await pause(getSubjectContext(deps.rooms, subject).watch.sampleMs);
         seen = await see();
       }
       return seen;

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { brokenIn } from '../../activities/health.js';
-import { type Room, roomOf } from '../../activities/room.js';
+import { type SubjectContext, getSubjectContext } from '../../activities/room.js';
 import { MAX_STATE_AGE_SAMPLES } from '../../activities/ruling.js';
 import { updateBoard } from '../../src/domain/diagnosis/board.js';
 import type { Digest } from '../../src/domain/diagnosis/digest.js';
@@ -79,7 +79,7 @@ interface Asked
   extends Pick<Answer, 'target' | 'state' | 'broken' | 'brokenElsewhere' | 'notChecked' | 'intent' | 'quorum'> {
   readonly inquiry: Inquiry;
   readonly question: Question;
-  readonly room: Room;
+  readonly room: SubjectContext;
   readonly ticket: Digest['ticket'];
   /** The violations to explain. */
   readonly about: readonly Violation[];
@@ -93,7 +93,7 @@ interface Asked
 
 async function begin(inquiry: Inquiry, question: Question): Promise<Asked> {
   const { subject: name, text } = question;
-  const room = roomOf(inquiry.rooms, name);
+  const room = getSubjectContext(inquiry.rooms, name);
   const { subject } = room;
   const picture = await inquiry.lookAtPicture(name);
   const seen: unknown = JSON.parse(await inquiry.evidence.get(picture.evidence.sha256));

@@ -6,7 +6,7 @@ import type { Service } from '../../subjects/shared/processes/manager.js';
 import { withShipped } from '../config/playbooks.js';
 import type { LiveClaudeDeps } from '../worker/claude.js';
 import { resultOf } from './whatif/facts.js';
-import { openRecordedRoom } from './whatif/recorded-room.js';
+import { openRecordedContext } from './whatif/recorded-room.js';
 import { type Recording, serviceOf, thinkingIn } from './whatif/recording.js';
 
 /** The subject of a recorded ticket, in the form that each reasoner needs. */
@@ -29,7 +29,7 @@ export async function rebuildSubject(
   const subject =
     picture === null
       ? await withShipped(builtIn, type.name)
-      : (await openRecordedRoom({ picture, times, service })).subject;
+      : (await openRecordedContext({ picture, times, service })).subject;
   const inputs = admission.promptInputs;
   if (!inputs) return { forRules: subject, forPrompt: { subject, hosts: inferHosts(recording, picture) } };
   const { hosts, hostQueries, tools, playbooks, extraContext } = inputs;

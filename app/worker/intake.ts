@@ -1,6 +1,6 @@
 import type { Client } from '@temporalio/client';
 import type { Logger } from 'pino';
-import type { Rooms } from '../../activities/room.js';
+import type { SubjectContexts } from '../../activities/room.js';
 import type { IntakeConfig } from '../../src/config/intake.js';
 import { readSecret } from '../../src/config/secret-source.js';
 import { type AlertReport, sortAlerts } from '../../src/domain/dispatch/alert.js';
@@ -28,7 +28,7 @@ export interface OpenIntakeOptions {
   readonly client: Client;
   readonly waits: ErrandDeps['waits'];
   readonly deploys: RoutingDeps['deploys'];
-  readonly rooms: Rooms;
+  readonly rooms: SubjectContexts;
   readonly desk: Pick<DeskPort, 'report'>;
   readonly evidence: DescribeDeps;
   readonly log: Logger;
@@ -99,7 +99,7 @@ function routingOf(
  * Retargets alerts that name the component that reported a problem instead of the broken one. The fingerprint is still
  * based on the original name.
  */
-function asMeant(alerts: AlertReport, rooms: Rooms): AlertReport {
+function asMeant(alerts: AlertReport, rooms: SubjectContexts): AlertReport {
   const aboutOf = rooms.get(alerts.subject)?.aboutOf;
   if (!aboutOf) return alerts;
   const meant = (violation: Violation): Violation => ({ ...violation, target: aboutOf(violation) });

@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
 import { MetricsBuffer, NativeConnection, Runtime, Worker } from '@temporalio/worker';
 import { BEAT_THROTTLE_MS } from '../../activities/heartbeats.js';
-import { roomOf } from '../../activities/room.js';
+import { getSubjectContext } from '../../activities/room.js';
 import { knowledgeFolder } from '../../src/config/knowledge.js';
 import { measuredDeploys } from '../../src/config/measured-deploys.js';
 import type { Coverage } from '../../src/domain/monitor/unknown-checks.js';
@@ -42,7 +42,7 @@ import { serveLists } from './lists.js';
 import { refuseDiverged } from './open-histories.js';
 import { createOversight } from './oversight.js';
 import { mainActivities, type PartsDeps, watchActivities } from './parts.js';
-import { openRooms } from './rooms.js';
+import { openSubjectContexts } from './rooms.js';
 import { readWorkerSettings } from './settings.js';
 import { createSettingsDiary } from './settings-diary.js';
 import { createShare } from './share.js';
@@ -88,7 +88,7 @@ registerBudgetMetrics({ registry: metrics.registry, read: budget.view });
 const stopPump = pumpSdkMetrics({ source: buffer, registry: metrics.registry });
 const evidence = createFileStore({ home: settings.home });
 const thinking = { evidence, budget: budget.port, secrets, now, files: settings };
-const { rooms, close: closeRooms } = await openRooms(settings, {
+const { rooms, close: closeRooms } = await openSubjectContexts(settings, {
   ...thinking,
   archive,
   env: process.env,
@@ -145,7 +145,7 @@ const parts: PartsDeps = {
   desk: createDeskClient({
     client,
     taskQueue: settings.taskQueue,
-    recurrenceMs: (subject) => roomOf(rooms, subject).watch.recurrenceMs,
+    recurrenceMs: (subject) => getSubjectContext(rooms, subject).watch.recurrenceMs,
     firstNumber: archive.nextNumber,
     now,
   }),

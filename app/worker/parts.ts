@@ -13,7 +13,7 @@ import { createLook } from '../../activities/look.js';
 import { createMeasure } from '../../activities/measure.js';
 import { createMemory } from '../../activities/memory.js';
 import { createPlaybook } from '../../activities/playbook.js';
-import { type Room, type Rooms, roomOf } from '../../activities/room.js';
+import { type SubjectContext, type SubjectContexts, getSubjectContext } from '../../activities/room.js';
 import type { RulingDeps } from '../../activities/ruling.js';
 import { createSample } from '../../activities/sample.js';
 import { createSettle } from '../../activities/settle.js';
@@ -66,9 +66,9 @@ export interface PartsDeps {
   readonly client: Client;
   readonly desk: DeskPort;
   readonly outbox: Outbox;
-  readonly rooms: Rooms;
+  readonly rooms: SubjectContexts;
   /** Reasoners that explain agents' findings, keyed by agent name. */
-  readonly agents: ReadonlyMap<string, Pick<Room, 'reasoner'>>;
+  readonly agents: ReadonlyMap<string, Pick<SubjectContext, 'reasoner'>>;
   readonly evidence: EvidenceStore;
   readonly archive: Archive;
   readonly metrics: Metrics;
@@ -120,7 +120,7 @@ export function mainActivities(deps: PartsDeps): MainActivities {
       admission: async (subject) => {
         const [policy, agent] = await Promise.all([policyOf(subject, settings), loadAgent(settings.agentFile)]);
         const type = settings.subjects.find(({ name }) => name === subject)?.type;
-        const room = roomOf(rooms, subject);
+        const room = getSubjectContext(rooms, subject);
         const promptInputs = await capturePromptInputs({
           subject: room.subject,
           hosts: [...room.hosts.keys()],

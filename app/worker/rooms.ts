@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { Room } from '../../activities/room.js';
+import type { SubjectContext } from '../../activities/room.js';
 import { typeOfLab } from '../../chaos/labs.js';
 import type { WatchTimes } from '../../src/domain/profile.js';
 import { openSource } from '../../src/source/open.js';
@@ -17,8 +17,8 @@ import type { WorkerSettings } from './settings.js';
 import { keptIn } from './subject-memory.js';
 
 /** A worker's subject contexts, keyed by subject name. */
-export interface OpenRooms {
-  readonly rooms: ReadonlyMap<string, Room>;
+export interface OpenSubjectContexts {
+  readonly rooms: ReadonlyMap<string, SubjectContext>;
   close(): Promise<void>;
 }
 
@@ -33,12 +33,12 @@ type Deps = Omit<ReasonerDeps, 'subject' | 'hosts'> & {
  * Opens a subject context for the lab, if there is one, and for each configured subject. Throws the same errors as
  * `chooseReasoner`.
  */
-export async function openRooms(settings: WorkerSettings, deps: Deps): Promise<OpenRooms> {
+export async function openSubjectContexts(settings: WorkerSettings, deps: Deps): Promise<OpenSubjectContexts> {
   const opened = await Promise.all([
     ...(settings.labDir === null ? [] : [openLab(settings.labDir, settings, deps)]),
     ...settings.subjects.map((of) => openSubject(of, settings, deps)),
   ]);
-  const rooms = opened.map(async ({ open, watch }): Promise<Room> => {
+  const rooms = opened.map(async ({ open, watch }): Promise<SubjectContext> => {
     const { subject, hosts } = open;
     const reasoner = await chooseReasoner(settings.reasoner, { ...deps, subject, hosts: [...hosts.keys()] });
     return { ...open, reasoner, watch, times: timesOf(watch, settings.waits) };

@@ -1,4 +1,4 @@
-import { type Room, rulesOf } from '../../activities/room.js';
+import { type SubjectContext, rulesOf } from '../../activities/room.js';
 import type { Call } from '../../src/domain/diagnosis/query.js';
 import { JOURNAL_DIR } from '../../src/host/ssh.js';
 import { judgeLook } from '../../src/policy/judge.js';
@@ -20,7 +20,7 @@ export const selfScope = ({
 /** Returns the reason the read-only policy rejects a query, or `null` if the query may run. */
 export const whyNoRead =
   (self: SelfScope) =>
-  (room: Room, call: Call): string | null => {
+  (room: SubjectContext, call: Call): string | null => {
     const verdict = judgeLook(call, rulesOf(room, self));
     return verdict.kind === 'read' ? null : `${verdict.code ?? verdict.kind}: ${verdict.reason}`;
   };

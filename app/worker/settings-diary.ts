@@ -1,11 +1,11 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { type Room, type Rooms, roomOf } from '../../activities/room.js';
+import { type SubjectContext, type SubjectContexts, getSubjectContext } from '../../activities/room.js';
 import type { OddSetting } from '../../src/domain/diagnosis/memory.js';
 import { type Instant, instant } from '../../src/domain/ids.js';
 import type { Memory } from '../../src/subject/type.js';
 
 export interface DiaryOptions {
-  readonly rooms: Rooms;
+  readonly rooms: SubjectContexts;
   /** Returns the storage for a subject, which persists across restarts. */
   readonly memory: (subject: string) => Memory;
   /** Describes who changed a setting, or returns `null` if that is unknown. */
@@ -40,7 +40,7 @@ const MOST_SETTINGS = 8;
 
 export function createSettingsDiary({ rooms, memory, whoChanged, now }: DiaryOptions): SettingsDiary {
   async function look(subject: string): Promise<readonly OddSetting[]> {
-    const odd = await oddNow(roomOf(rooms, subject));
+    const odd = await oddNow(getSubjectContext(rooms, subject));
     if (odd === null) return [];
     const kept = memory(subject);
     const before = (await kept.read()) as Noted | null;
@@ -64,7 +64,7 @@ export function createSettingsDiary({ rooms, memory, whoChanged, now }: DiaryOpt
 }
 
 /** Reads the current non-default settings. Returns `null` if the service does not report them or cannot right now. */
-async function oddNow({ subject, eyes }: Room): Promise<readonly Omit<OddSetting, 'history'>[] | null> {
+async function oddNow({ subject, eyes }: SubjectContext): Promise<readonly Omit<OddSetting, 'history'>[] | null> {
   const { shippedSettings } = subject;
   if (!shippedSettings) return null;
   const answers = await Promise.all(shippedSettings.asks.map((ask) => eyes.http(ask)));

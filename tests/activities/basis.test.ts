@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { basisHashOf } from '../../activities/basis-hash.js';
-import type { Room } from '../../activities/room.js';
+import type { SubjectContext } from '../../activities/room.js';
 import { judgeInputFor, type RulingDeps } from '../../activities/ruling.js';
 import { type Basis, basisChanges, type Step } from '../../src/domain/approval/proposal.js';
 import { instant } from '../../src/domain/ids.js';
@@ -25,7 +25,7 @@ import {
 } from '../subjects/tikv/pictures.js';
 import { NO_SELF } from '../support/no-self.js';
 
-const ROOM = { subject: TIKV, hosts: new Map(), endpoints: () => ({}), watch: PROFILES.fast.watch } as unknown as Room;
+const ROOM = { subject: TIKV, hosts: new Map(), endpoints: () => ({}), watch: PROFILES.fast.watch } as unknown as SubjectContext;
 const STOP: Step = {
   ...{ describe: 'stop the store tikv-3', action: null, target: 'tikv-3' },
   call: { kind: 'shell', host: 'lab', command: 'labctl stop tikv-3' },

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { upstreamOf } from '../../activities/capacity.js';
-import type { Room } from '../../activities/room.js';
+import type { SubjectContext } from '../../activities/room.js';
 import type { Step } from '../../src/domain/approval/proposal.js';
 import type { Call } from '../../src/domain/diagnosis/query.js';
 import { UPSTREAM } from '../../subjects/tikv/causes.js';
@@ -10,9 +10,9 @@ import { AT, healthy, justKilled } from '../subjects/tikv/pictures.js';
 import { NO_SELF } from '../support/no-self.js';
 import { lampRoom } from './toy-room.js';
 
-const ROOM: Room = {
-  ...(lampRoom({ on: true, serial: 's' }, '/bin') as unknown as Room),
-  subject: TIKV as Room['subject'],
+const ROOM: SubjectContext = {
+  ...(lampRoom({ on: true, serial: 's' }, '/bin') as unknown as SubjectContext),
+  subject: TIKV as SubjectContext['subject'],
 };
 const step = (call: Call, target = 'tikv-2', action: string | null = null): Step => ({
   describe: 'x',
@@ -65,7 +65,7 @@ describe('what needs its upstream causes refuted first', () => {
   });
 
   it('is nothing for a subject that names no upstream causes', () => {
-    const room = lampRoom({ on: true, serial: 's' }, '/bin') as unknown as Room;
+    const room = lampRoom({ on: true, serial: 's' }, '/bin') as unknown as SubjectContext;
     const rules = { ...room.subject, self: NO_SELF, endpoints: {} };
     const facts = { picture: { on: true, serial: 's' }, at: AT };
     expect(upstreamOf({ room, rules, facts, steps: [step(shell('smash lamp'), 'lamp')] })).toEqual([]);

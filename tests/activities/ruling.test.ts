@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Room } from '../../activities/room.js';
+import type { SubjectContext } from '../../activities/room.js';
 import { onFreshFacts } from '../../activities/ruling.js';
 import type { RulingKind } from '../../src/domain/approval/proposal.js';
 import { gap } from '../../src/domain/monitor/reading.js';
@@ -18,7 +18,7 @@ async function ruledOn(kind: RulingKind, pictures: readonly TikvState[]): Promis
     now += 2_000;
     return left.shift();
   };
-  const room = { subject: TIKV, eyes: { observe } } as unknown as Room;
+  const room = { subject: TIKV, eyes: { observe } } as unknown as SubjectContext;
   const seen: unknown[] = [];
   const last = await onFreshFacts(room, { now: () => now }, async ({ picture }) => {
     seen.push(picture);

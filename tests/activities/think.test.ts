@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { type ApplicationFailure, CancelledFailure } from '@temporalio/activity';
 import { MockActivityEnvironment } from '@temporalio/testing';
-import type { Room } from '../../activities/room.js';
+import type { SubjectContext } from '../../activities/room.js';
 import { createThink } from '../../activities/think.js';
 import type { ModelCall } from '../../src/domain/diagnosis/next-step.js';
 import { MedicError } from '../../src/domain/errors.js';
@@ -11,7 +11,7 @@ import { digest, memoryStore } from '../src/reasoner/claude/room.js';
 
 const activities = (reasoner: Pick<Reasoner, 'reason'>) =>
   createThink({
-    rooms: new Map([['lamps', { reasoner: { name: 'test', ...reasoner } } as unknown as Room]]),
+    rooms: new Map([['lamps', { reasoner: { name: 'test', ...reasoner } } as unknown as SubjectContext]]),
     evidence: memoryStore(),
   });
 
@@ -96,7 +96,7 @@ describe('thinking', () => {
                   );
                 },
               },
-            } as unknown as Room,
+            } as unknown as SubjectContext,
           ],
         ]),
         evidence: memoryStore(),

@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { execPath } from 'node:process';
-import type { Room } from '../../activities/room.js';
+import type { SubjectContext } from '../../activities/room.js';
 import type { Check } from '../../src/domain/monitor/violation.js';
 import { createLocalHost } from '../../src/host/local.js';
 import type { Judged, Subject } from '../../src/subject/protocol.js';
@@ -90,7 +90,7 @@ export const LAMP_SUBJECT: Subject<Lamp> = {
 };
 
 /** `bin` holds the `switch` program of the test. */
-export function lampRoom(lamp: Lamp, bin: string): Room<Lamp> {
+export function lampRoom(lamp: Lamp, bin: string): SubjectContext<Lamp> {
   const host = createLocalHost({ name: 'house', path: `${bin}:${dirname(execPath)}:/usr/bin:/bin` });
   return {
     subject: LAMP_SUBJECT,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
-import type { Room } from '../../activities/room.js';
+import type { SubjectContext } from '../../activities/room.js';
 import { createWatch } from '../../activities/watch.js';
 import { NOT_AVAILABLE } from '../../src/domain/diagnosis/evidence.js';
 import { correlate } from '../../src/domain/dispatch/correlation.js';
@@ -34,7 +34,7 @@ async function watch<P>(subject: Subject<P>, ...runs: readonly P[][]): Promise<R
     watch: { sampleMs: 0, graceSamples: 3, clearSamples: 6 },
   };
   const activities = createWatch({
-    rooms: new Map([[subject.name, room as unknown as Room]]),
+    rooms: new Map([[subject.name, room as unknown as SubjectContext]]),
     desk: { report: async (report: Report) => void reports.push(report) } as DeskPort,
     now: Date.now,
     onSample: () => {},

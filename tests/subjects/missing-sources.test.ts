@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { MockActivityEnvironment } from '@temporalio/testing';
-import type { Room } from '../../activities/room.js';
+import type { SubjectContext } from '../../activities/room.js';
 import { createSample } from '../../activities/sample.js';
 import { NOT_AVAILABLE } from '../../src/domain/diagnosis/evidence.js';
 import { ticketId } from '../../src/domain/ids.js';
@@ -34,7 +34,7 @@ function withoutHosts(): TikvState {
 }
 
 function proofSample(picture: TikvState, cause: string, target: string) {
-  const room = { subject: TIKV, eyes: { observe: async () => picture } } as unknown as Room;
+  const room = { subject: TIKV, eyes: { observe: async () => picture } } as unknown as SubjectContext;
   const { sample } = createSample({ rooms: new Map([['east', room]]), now: Date.now });
   return new MockActivityEnvironment().run(() =>
     sample({ ticket: ticketId('east', 1), cause: { class: cause, target }, since: AT }),

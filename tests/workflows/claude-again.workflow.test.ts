@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import type { Room } from '../../activities/room.js';
+import type { SubjectContext } from '../../activities/room.js';
 import { createThink } from '../../activities/think.js';
 import { readLedger } from '../../app/budget/budget-client.js';
 import { createInstanceBudget } from '../../app/budget/instance-budget.js';
@@ -84,7 +84,7 @@ async function thinking(queue: string): Promise<AllActivities> {
     },
     budget: createInstanceBudget({ ...shared, taskQueue: queue, budgetFile: files.budgetFile }).port,
   });
-  const rooms = new Map([['tikv', { reasoner } as unknown as Room]]);
+  const rooms = new Map([['tikv', { reasoner } as unknown as SubjectContext]]);
   return {
     ...activityDoubles(noCounts()),
     ...createThink({ rooms, evidence }),

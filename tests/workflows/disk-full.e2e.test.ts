@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { ApplicationFailure } from '@temporalio/common';
 import { createLook } from '../../activities/look.js';
-import type { Room } from '../../activities/room.js';
+import type { SubjectContext } from '../../activities/room.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
 import { createLocalHost } from '../../src/host/local.js';
@@ -20,7 +20,7 @@ const temporal = withTemporal();
 function storingOn({ home }: SmallDisk, doubles: AllActivities): AllActivities {
   const lamp = lampRoom({ on: false, serial: 's1' }, '/bin');
   const host = createLocalHost({ name: 'lab', path: '/usr/bin:/bin' });
-  const rooms = new Map([['tikv', { ...lamp, hosts: new Map([['lab', host]]) } as Room]]);
+  const rooms = new Map([['tikv', { ...lamp, hosts: new Map([['lab', host]]) } as SubjectContext]]);
   const look = createLook({
     ...{ rooms, evidence: createFileStore({ home }), secrets: [], now: Date.now },
     ...{ refuses: () => null, onLook: () => {} },

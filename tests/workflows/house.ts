@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { createAct } from '../../activities/act.js';
 import { createAuthorise } from '../../activities/authorise.js';
 import { createJudge } from '../../activities/judge.js';
-import type { Room } from '../../activities/room.js';
+import type { SubjectContext } from '../../activities/room.js';
 import type { RulingDeps } from '../../activities/ruling.js';
 import type { Inverse } from '../../src/domain/approval/proposal.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
@@ -26,7 +26,7 @@ export interface House {
   readonly lamp: Lamp;
   /** What its commands are found in, and may leave traces in. */
   readonly folder: string;
-  readonly room: Room;
+  readonly room: SubjectContext;
   readonly activities: AllActivities;
   policy: PolicyFile;
   authority: Authority;
@@ -94,10 +94,10 @@ export function openHouse(
 
 function furnish(
   house: House,
-  { folder, room, self }: { readonly folder: string; readonly room: Room; readonly self: SelfScope },
+  { folder, room, self }: { readonly folder: string; readonly room: SubjectContext; readonly self: SelfScope },
 ): void {
   const journalDir = join(folder, 'journal');
-  const deps: RulingDeps & { rooms: Map<string, Room> } = {
+  const deps: RulingDeps & { rooms: Map<string, SubjectContext> } = {
     rooms: new Map([['tikv', room]]),
     desk: { recentRuns: async () => 0 },
     policy: async () => house.policy,
@@ -119,7 +119,7 @@ function furnish(
   } satisfies Partial<AllActivities>);
 }
 
-function roomOf(house: House, folder: string): Room {
+function roomOf(house: House, folder: string): SubjectContext {
   const room = lampRoom(house.lamp, folder);
   const [switchOn] = room.subject.actions;
   if (!switchOn) throw new Error('the lamp has no switch');
@@ -127,5 +127,5 @@ function roomOf(house: House, folder: string): Room {
   const known = { ...room.subject, name: 'tikv', actions: [action], parametersOf: () => ({ host: 'house' }) };
   const subject = withPlaybooks(known, house.playbooks);
   // Pictures do not get too old for a ruling, however slow the machine is.
-  return { ...room, subject, watch: { ...room.watch, sampleMs: 10_000 } } as Room;
+  return { ...room, subject, watch: { ...room.watch, sampleMs: 10_000 } } as SubjectContext;
 }

@@ -2,7 +2,7 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { createLook } from '../../activities/look.js';
-import { type Room, rulesOf } from '../../activities/room.js';
+import { type SubjectContext, rulesOf } from '../../activities/room.js';
 import { createThink } from '../../activities/think.js';
 import { connectClient } from '../../app/client/connection.js';
 import { fetchHistoryText } from '../../app/client/history.js';
@@ -109,7 +109,7 @@ function activities() {
     redact: (text: string) => withoutSecrets(text, { known }),
     now: Date.now,
   };
-  const room: Room = {
+  const room: SubjectContext = {
     ...house.room,
     reasoner: claudeOn({ api, changes, timeoutMs: 60_000 }),
     eyes: {
@@ -122,7 +122,7 @@ function activities() {
     },
   };
   const rooms = new Map([['tikv', room]]);
-  const refuses = (of: Room, call: Parameters<typeof judgeLook>[0]) => {
+  const refuses = (of: SubjectContext, call: Parameters<typeof judgeLook>[0]) => {
     const { kind, reason } = judgeLook(call, rulesOf(of, ownOf(house.folder)));
     return kind === 'read' ? null : reason;
   };

@@ -1,6 +1,6 @@
 import Anthropic from '@anthropic-ai/sdk';
 import { afterEach, describe, expect, it } from '@jest/globals';
-import type { Room } from '../../activities/room.js';
+import type { SubjectContext } from '../../activities/room.js';
 import { createThink } from '../../activities/think.js';
 import { ticketWorkflowId } from '../../src/domain/ids.js';
 import { createChain } from '../../src/reasoner/chain.js';
@@ -62,7 +62,7 @@ async function treat(script: (model: string) => Said, work: (ticket: Treated) =>
     resting: new Map(),
     now: Date.now,
   });
-  const rooms = new Map([['tikv', { reasoner } as unknown as Room]]);
+  const rooms = new Map([['tikv', { reasoner } as unknown as SubjectContext]]);
   const activities = { ...activityDoubles(noCounts()), ...createThink({ rooms, evidence }) };
   await temporal.withWorker(activities, async (taskQueue) => {
     const handle = await temporal.client.workflow.start('ticket', {

@@ -1,4 +1,4 @@
-import type { Room } from '../../../activities/room.js';
+import type { SubjectContext } from '../../../activities/room.js';
 import type { Reasoner } from '../../../src/reasoner/reasoner.js';
 import type { WithDeployed } from '../../../src/source/deployed.js';
 import { withSource } from '../../../src/source/subject.js';
@@ -6,7 +6,7 @@ import { typeOfSubject } from '../../../subjects/registry.js';
 import type { TicketTimes } from '../../../workflows/contract.js';
 import { withShipped } from '../../config/playbooks.js';
 
-export interface RecordedRoomOptions {
+export interface RecordedContextOptions {
   /** Evidence body of a cluster state, as JSON text. */
   readonly picture: string;
   readonly times: TicketTimes;
@@ -15,7 +15,7 @@ export interface RecordedRoomOptions {
 }
 
 /** Opens a subject context backed by a single recorded cluster state. */
-export async function openRecordedRoom({ picture, times, service }: RecordedRoomOptions): Promise<Room> {
+export async function openRecordedContext({ picture, times, service }: RecordedContextOptions): Promise<SubjectContext> {
   const type = typeOfSubject(service);
   const seen: WithDeployed = JSON.parse(picture);
   const open = await type.openRecorded(seen);

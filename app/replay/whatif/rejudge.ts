@@ -1,5 +1,5 @@
 import { createJudge } from '../../../activities/judge.js';
-import type { Room } from '../../../activities/room.js';
+import type { SubjectContext } from '../../../activities/room.js';
 import type { Agent } from '../../../src/domain/agents/agent.js';
 import { type Basis, basisChanges } from '../../../src/domain/approval/proposal.js';
 import { describeCall } from '../../../src/domain/diagnosis/query.js';
@@ -10,7 +10,7 @@ import type { PolicyFile } from '../../../src/policy/policy-file.js';
 import type { JudgeInput, Judgement } from '../../../workflows/activity-contract.js';
 import type { TicketTimes } from '../../../workflows/contract.js';
 import { inActivity } from './activity-context.js';
-import { openRecordedRoom } from './recorded-room.js';
+import { openRecordedContext } from './recorded-room.js';
 
 export interface RejudgeDeps {
   readonly policy: PolicyFile;
@@ -63,7 +63,7 @@ export async function rejudge(ask: RejudgeAsk, deps: RejudgeDeps): Promise<Rejud
 
 async function judgeAnew(ask: RejudgeAsk, deps: RejudgeDeps): Promise<Rejudged> {
   const { input, recorded } = ask;
-  const room = await openRecordedRoom(ask);
+  const room = await openRecordedContext(ask);
   const unknown = addressOf(input, room.endpoints());
   if (unknown) return { kind: 'cannot-tell', why: `what ${unknown} is the address of is not in the archive` };
   const judgement = await judgeOn(ask, deps, room);
@@ -85,7 +85,7 @@ const differences = (a: Basis, b: Basis): string[] => [...new Set([...basisChang
  */
 const OWN = 'MEDIC_POLICY_SELF';
 
-function judgeOn({ input, at }: RejudgeAsk, deps: RejudgeDeps, room: Room) {
+function judgeOn({ input, at }: RejudgeAsk, deps: RejudgeDeps, room: SubjectContext) {
   const now = () => at;
   const { judge } = createJudge({
     rooms: new Map([[subjectOf(input.ticket), room]]),

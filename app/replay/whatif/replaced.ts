@@ -8,7 +8,7 @@ import { typeOfSubject } from '../../../subjects/registry.js';
 import type { TicketTimes } from '../../../workflows/contract.js';
 import { inActivity } from './activity-context.js';
 import { evidenceOf, type RecordedActivity, resultOf } from './facts.js';
-import { openRecordedRoom } from './recorded-room.js';
+import { openRecordedContext } from './recorded-room.js';
 
 /** Replacement query results for the what-if run, keyed by the ID of the recorded evidence that they replace. */
 export type Replaced = ReadonlyMap<EvidenceId, unknown>;
@@ -66,7 +66,7 @@ async function replaceClusterState(
   const { ticket, times, service, evidence, secrets } = options;
   const { id } = input as { id: EvidenceId };
   try {
-    const room = await openRecordedRoom({ picture: body, times, service });
+    const room = await openRecordedContext({ picture: body, times, service });
     const { lookAtPicture } = createLook({
       rooms: new Map([[subjectOf(ticket), room]]),
       evidence,

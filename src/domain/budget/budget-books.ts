@@ -141,7 +141,7 @@ function changed<T>(
 }
 
 /** Checks whether the agent has an account, or there is room to create one. */
-export function hasRoomFor({ months }: Books, { agent, at }: Asker): boolean {
+export function canOpenAgentAccount({ months }: Books, { agent, at }: Asker): boolean {
   const agents = months[monthOf(at)]?.agents ?? {};
   return own(agents, agent) !== undefined || Object.keys(agents).length < MAX_AGENTS;
 }
@@ -150,7 +150,7 @@ export function hasRoomFor({ months }: Books, { agent, at }: Asker): boolean {
 export function openAccounts(books: Books, asker: Asker): Books {
   const { ticket, agent, at } = asker;
   const month = books.months[monthOf(at)] ?? EMPTY_MONTH;
-  const agents = hasRoomFor(books, asker)
+  const agents = canOpenAgentAccount(books, asker)
     ? { ...month.agents, [agent]: own(month.agents, agent) ?? EMPTY_ACCOUNT }
     : month.agents;
   return {

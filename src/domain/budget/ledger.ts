@@ -4,7 +4,7 @@ import {
   book,
   changeAccount,
   type Held,
-  hasRoomFor,
+  canOpenAgentAccount,
   MAX_AGENTS,
   monthOf,
   openAccounts,
@@ -103,7 +103,7 @@ function whyNot({ books }: Ledger, held: Held, ceilings: Ceilings): Refusal | nu
     if (!account || ceiling === null || account.spent + account.reserved + held.micros <= ceiling) continue;
     return { scope, ceiling, reason: refusalOf({ scope, account, ceiling, asked: held.micros }) };
   }
-  if (hasRoomFor(books, held)) return null;
+  if (canOpenAgentAccount(books, held)) return null;
   const reason = `${MAX_AGENTS} agents had paid calls in ${monthOf(held.at)}, and no more have an account`;
   return { scope: { kind: 'agent', month: monthOf(held.at), agent: held.agent }, ceiling: 0, reason };
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Room } from '../../../activities/room.js';
+import type { SubjectContext } from '../../../activities/room.js';
 import type { Inquiry } from '../../../app/ask/inquiry.js';
 import { answerQuestion } from '../../../app/ask/question.js';
 import { supposed, targetIn } from '../../../app/ask/supposed.js';
@@ -23,7 +23,7 @@ function inquiryInto(picture: TikvState, think?: Inquiry['think'], isFrozen = fa
   const store = createOverlayStore({});
   const hashes = new Map<string, string>();
   let asked = 0;
-  const room = { subject: TIKV, watch: { sampleMs: 1 } } as unknown as Room;
+  const room = { subject: TIKV, watch: { sampleMs: 1 } } as unknown as SubjectContext;
   const add = async (call: Call | null, { exit, body, failure }: ReturnType<typeof answerTo>) => {
     const id = evidenceId(++asked);
     const isGood = exit === 0 || exit === 200;

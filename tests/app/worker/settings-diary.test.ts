@@ -1,11 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Room } from '../../../activities/room.js';
+import type { SubjectContext } from '../../../activities/room.js';
 import { createSettingsDiary } from '../../../app/worker/settings-diary.js';
 import { lampRoom } from '../../activities/toy-room.js';
 
 /** A lamp whose dimmer is shipped at 100. */
-function dimmed(dimmer: { value: string | null }): Room {
-  const room = lampRoom({ on: true, serial: 's1' }, '/nowhere') as Room;
+function dimmed(dimmer: { value: string | null }): SubjectContext {
+  const room = lampRoom({ on: true, serial: 's1' }, '/nowhere') as SubjectContext;
   const ask = { kind: 'http', api: 'house', method: 'GET', path: '/dimmer' } as const;
   return {
     ...room,

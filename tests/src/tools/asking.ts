@@ -1,5 +1,5 @@
 import { createLook } from '../../../activities/look.js';
-import type { Room } from '../../../activities/room.js';
+import type { SubjectContext } from '../../../activities/room.js';
 import { inActivity } from '../../../app/replay/whatif/activity-context.js';
 import { whyNoRead } from '../../../app/worker/self-scope.js';
 import type { ToolsConfig } from '../../../src/config/tools.js';
@@ -17,8 +17,8 @@ import { NO_SELF } from '../../support/no-self.js';
 
 /** What a ticket of a TiKV can ask by the tools of a medic.yaml, through the activity and the policy of a worker. */
 export function askingBy(tools: ToolsConfig) {
-  const lamp = { ...lampRoom({ on: true, serial: 's' }, '/usr/bin'), subject: TIKV } as unknown as Room;
-  const room: Room = { ...lamp, ...withTools(lamp, openTools(tools, process.env)) };
+  const lamp = { ...lampRoom({ on: true, serial: 's' }, '/usr/bin'), subject: TIKV } as unknown as SubjectContext;
+  const room: SubjectContext = { ...lamp, ...withTools(lamp, openTools(tools, process.env)) };
   const evidence = createOverlayStore({});
   const { look } = createLook({
     ...{ rooms: new Map([['tikv', room]]), evidence, secrets: [], now: Date.now },

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { upstreamOf } from '../../../activities/capacity.js';
 import { brokenIn } from '../../../activities/health.js';
-import type { Room } from '../../../activities/room.js';
+import type { SubjectContext } from '../../../activities/room.js';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { evidenceId } from '../../../src/domain/ids.js';
@@ -102,7 +102,7 @@ describe('adding a node to a rate limiter', () => {
       call: add.call('limiter-3', seen),
     };
     const rules = { commandRows: RATE_LIMITER.commandRows, httpRows: [], endpoints: {}, self: NOBODY };
-    const room = { subject: RATE_LIMITER } as unknown as Room;
+    const room = { subject: RATE_LIMITER } as unknown as SubjectContext;
     expect(upstreamOf({ room, rules, facts: { picture: seen, at: AT }, steps: [step] })).toEqual(['cache-broken']);
   });
 });

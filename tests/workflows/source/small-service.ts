@@ -5,7 +5,7 @@ import { createAuthorise } from '../../../activities/authorise.js';
 import { createJudge } from '../../../activities/judge.js';
 import { createLook } from '../../../activities/look.js';
 import { createPlaybook } from '../../../activities/playbook.js';
-import type { Room } from '../../../activities/room.js';
+import type { SubjectContext } from '../../../activities/room.js';
 import { rulesOf } from '../../../activities/room.js';
 import type { RulingDeps } from '../../../activities/ruling.js';
 import { createSample } from '../../../activities/sample.js';
@@ -66,7 +66,7 @@ const LIMITER: Subject<Served> = {
 /** A limiter of one line, which runs as it stands in the revision that was deployed last. */
 export interface SmallService {
   readonly repository: Repository;
-  readonly room: Room;
+  readonly room: SubjectContext;
   readonly activities: AllActivities & PlaybookActivities;
   readonly input: TicketInput;
   readonly good: string;
@@ -127,10 +127,10 @@ export async function afterBadDeploy(options: ServiceOptions = {}): Promise<Smal
 
   const input = ticketInput();
   const subject = withPlaybooks(found.subject, options.playbooks ?? []);
-  const room: Room = {
+  const room: SubjectContext = {
     ...{ ...found, subject },
     reasoner: (options.reasoner ?? createRulesReasoner)(subject),
-    watch: { sampleMs: 10_000, graceSamples: 2, clearSamples: 3 } as Room['watch'],
+    watch: { sampleMs: 10_000, graceSamples: 2, clearSamples: 3 } as SubjectContext['watch'],
     times: input.times,
   };
   return {
@@ -164,7 +164,7 @@ function inputOf(input: TicketInput, { causes }: Subject<unknown>): TicketInput 
 
 /** All that reasons, judges, looks and acts is the real thing; the desk is a double. */
 function activitiesOf(
-  room: Room,
+  room: SubjectContext,
   folder: string,
   preApproved: PolicyFile['preApproved'] = [],
 ): AllActivities & PlaybookActivities {
