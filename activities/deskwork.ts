@@ -2,15 +2,15 @@ import type { WaitsConfig } from '../src/config/waits.js';
 import { actsOn, instant, subjectOf, ticketWorkflowId } from '../src/domain/ids.js';
 import type { Admission, Ticket } from '../src/domain/ticket/ticket.js';
 import type { Archive } from '../src/evidence/archive.js';
-import type { DeskworkActivities, TicketNotice } from '../workflows/activity-contract.js';
-import type { DeskPort } from '../workflows/contract.js';
+import type { BookkeepingActivities, TicketNotice } from '../workflows/activity-contract.js';
+import type { DispatcherPort } from '../workflows/contract.js';
 import { type SubjectContexts, getSubjectContext } from './room.js';
 import { currentEvent, currentRun, journalKey } from './run-id.js';
 import { storing } from './storing.js';
 
-export interface DeskworkDeps {
+export interface BookkeepingDeps {
   readonly rooms: SubjectContexts;
-  readonly desk: DeskPort;
+  readonly desk: DispatcherPort;
   readonly archive: Archive;
   /** Returns the current admission settings. Called again for each ticket. */
   readonly admission: (subject: string) => Promise<Omit<Admission, 'causes'>>;
@@ -40,7 +40,7 @@ function inARow(now: () => number): () => number {
 }
 
 /** Creates the configuration and bookkeeping activities. All of them are short and safe to retry. */
-export function createDeskwork(deps: DeskworkDeps): DeskworkActivities {
+export function createBookkeepingActivities(deps: BookkeepingDeps): BookkeepingActivities {
   const { rooms, desk, archive } = deps;
   const waitInARow = inARow(deps.now);
   return {
@@ -72,7 +72,7 @@ export function createDeskwork(deps: DeskworkDeps): DeskworkActivities {
   };
 }
 
-async function toArchive({ history, now }: DeskworkDeps, ticket: Ticket, report: string) {
+async function toArchive({ history, now }: BookkeepingDeps, ticket: Ticket, report: string) {
   return {
     ticket,
     closedAt: instant(now()),

@@ -12,11 +12,11 @@ import { lowest, type PolicyFile } from '../src/policy/policy-file.js';
 import type { QuorumState } from '../src/policy/quorum-picture.js';
 import type { SelfScope } from '../src/policy/rows/self.js';
 import type { Judged } from '../src/subject/protocol.js';
-import type { DeskPort } from '../workflows/contract.js';
+import type { DispatcherPort } from '../workflows/contract.js';
 import { type SubjectContext, rulesOf } from './room.js';
 
 export interface RulingDeps {
-  readonly desk: Pick<DeskPort, 'recentRuns'>;
+  readonly desk: Pick<DispatcherPort, 'recentRuns'>;
   /** Returns the current policy. The policy and the agent are reloaded for each decision. */
   readonly policy: (subject: string) => Promise<PolicyFile>;
   readonly agent: (name: string) => Promise<Agent>;

@@ -8,14 +8,14 @@ import { withPriority } from '../src/reasoner/rules/matching.js';
 import { listMissingSources } from '../src/subject/coverage.js';
 import type { MissingSource } from '../src/subject/protocol.js';
 import type { WatchActivities } from '../workflows/activity-contract.js';
-import type { DeskPort } from '../workflows/contract.js';
+import type { DispatcherPort } from '../workflows/contract.js';
 import { cancellation, stopIfCancelled } from './cancellation.js';
 import { beat } from './heartbeats.js';
 import { type SubjectContext, type SubjectContexts, getSubjectContext } from './room.js';
 
 export interface WatchDeps {
   readonly rooms: SubjectContexts;
-  readonly desk: DeskPort;
+  readonly desk: DispatcherPort;
   readonly now: () => number;
   /**
    * This worker's share of the monitored subjects. If omitted, the worker monitors all subjects and never hands one

@@ -7,10 +7,10 @@ import type { ChildEvent } from '../app/instance/process/supervisor.js';
 import { connectLab } from '../lab/labd/client.js';
 import { createStoreClient } from '../lab/store/client.js';
 import { startLoad } from '../lab/store/load.js';
-import type { DeskState } from '../src/domain/dispatch/desk.js';
+import type { DispatcherState } from '../src/domain/dispatch/desk.js';
 import type { ProfileName } from '../src/domain/profile.js';
 import { TIKV } from '../subjects/tikv/subject.js';
-import { deskId, QUERIES } from '../workflows/contract.js';
+import { getDispatcherId, QUERIES } from '../workflows/contract.js';
 import { measuredCommit } from './commit.js';
 import { watchBasis } from './soak/basis.js';
 import { keepBusy } from './soak/busy.js';
@@ -150,8 +150,8 @@ async function look(running: Running, seen: Seen): Promise<void> {
   seen.load1.push(loadavg()[0] ?? 0);
 }
 
-const deskOf = (running: Running): Promise<DeskState> =>
-  running.client.workflow.getHandle(deskId('tikv')).query<DeskState>(QUERIES.desk);
+const deskOf = (running: Running): Promise<DispatcherState> =>
+  running.client.workflow.getHandle(getDispatcherId('tikv')).query<DispatcherState>(QUERIES.desk);
 
 /** Waits until the dispatcher reports that every ticket-opening health check has been evaluated and passes. */
 async function quiet(running: Running, withinMs: number): Promise<void> {

@@ -30,7 +30,7 @@ export interface WatchActivities {
 }
 
 /** Short, retried: configuration and bookkeeping. */
-export interface DeskworkActivities {
+export interface BookkeepingActivities {
   admit(input: {
     readonly subject: string;
     readonly ticket: TicketId;

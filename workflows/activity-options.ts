@@ -5,7 +5,7 @@ import type {
   AuthoriseActivities,
   BudgetActivities,
   DeliverActivities,
-  DeskworkActivities,
+  BookkeepingActivities,
   ExamineActivities,
   JudgeActivities,
   LookActivities,
@@ -23,7 +23,7 @@ import type {
  */
 
 /** Configuration and bookkeeping: short, harmless to repeat, and nothing goes on without them. */
-export const deskwork = proxyActivities<DeskworkActivities>({
+export const bookkeepingActivities = proxyActivities<BookkeepingActivities>({
   startToCloseTimeout: '20s',
   retry: { initialInterval: '500ms', maximumInterval: '10s' },
 });

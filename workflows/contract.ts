@@ -7,7 +7,7 @@ import type { Reservation } from '../src/domain/budget/reservation.js';
 import type { OtherTicket } from '../src/domain/diagnosis/digest.js';
 import type {
   Closing,
-  DeskState,
+  DispatcherState,
   LeaseAnswer,
   LeaseRequest,
   Release,
@@ -30,8 +30,8 @@ import type { Moment, Rung } from '../src/domain/ticket/waits.js';
 
 // ---- workflow ids and types ----
 
-export const patrolId = (subject: string): string => `patrol/${subject}`;
-export const deskId = (subject: string): string => `desk/${subject}`;
+export const getMonitorId = (subject: string): string => `patrol/${subject}`;
+export const getDispatcherId = (subject: string): string => `desk/${subject}`;
 /** One ledger for each instance. */
 export const BUDGET_ID = 'budget/instance';
 /** One notification to one target. */
@@ -55,7 +55,7 @@ export const SEARCH_ATTRIBUTES = ['MedicPhase', 'MedicSubject', 'MedicSeverity',
 
 // ---- workflow inputs ----
 
-export interface PatrolInput {
+export interface MonitorInput {
   readonly subject: string;
   /** Task queue of the `watch` activity. */
   readonly watchQueue: string;
@@ -63,14 +63,14 @@ export interface PatrolInput {
   readonly heartbeatMs?: number;
 }
 
-export interface DeskInput {
+export interface DispatcherInput {
   readonly subject: string;
   /** First number to give out when the desk is new: one above what the archive holds. */
   readonly firstNumber: number;
   /** How long a resolved ticket is watched for its recurrence. */
   readonly recurrenceMs: number;
   /** State carried through continue-as-new. */
-  readonly carried?: { readonly v: 1; readonly state: DeskState };
+  readonly carried?: { readonly v: 1; readonly state: DispatcherState };
 }
 
 export interface TicketInput {
@@ -258,7 +258,7 @@ export interface TicketRow
 }
 
 /** What lists show of a desk, as memo `holds`: whether somebody holds anything back, so that it is worth asking. */
-export interface DeskHolds {
+export interface DispatcherHolds {
   readonly back: boolean;
 }
 
@@ -277,7 +277,7 @@ export type StorySinks = {
 };
 
 /** What activities ask of a desk; carried out by a Temporal client. */
-export interface DeskPort {
+export interface DispatcherPort {
   report(report: Report): Promise<void>;
   lease(request: LeaseRequest): Promise<LeaseAnswer>;
   release(input: { readonly subject: string } & Release): Promise<void>;

@@ -20,8 +20,8 @@ import {
 } from '../src/domain/dispatch/correlation.js';
 import {
   closeTicket,
-  type DeskState,
-  emptyDesk,
+  type DispatcherState,
+  createDispatcherState,
   type Freeze,
   grantLease,
   isFlapping,
@@ -31,7 +31,7 @@ import {
   maintenanceOf,
   openTickets,
   outlineOf,
-  pruneDesk,
+  pruneDispatcherState,
   type Release,
   recurrenceOf,
   releaseLease,
@@ -43,11 +43,11 @@ import { type Instant, instant, type TicketId, ticketId, ticketWorkflowId } from
 import type { Report, Violation } from '../src/domain/monitor/violation.js';
 import { inMarkdown } from '../src/domain/text/markdown.js';
 import type { Filing } from '../src/domain/ticket/ticket.js';
-import { deskwork } from './activity-options.js';
+import { bookkeepingActivities } from './activity-options.js';
 import type { Books } from './books.js';
 import {
-  type DeskHolds,
-  type DeskInput,
+  type DispatcherHolds,
+  type DispatcherInput,
   LISTED,
   MESSAGES,
   QUERIES,
@@ -81,7 +81,7 @@ const release = defineSignal<[Release]>(MESSAGES.release);
 const lease = defineUpdate<LeaseAnswer, [LeaseRequest]>(MESSAGES.lease);
 const maintainUpdate = defineUpdate<MaintenanceWindow, [MaintenanceRequest]>(MESSAGES.maintain);
 const endMaintenance = defineUpdate<MaintenanceWindow, [WindowEnd]>(MESSAGES.endMaintenance);
-const deskQuery = defineQuery<DeskState>(QUERIES.desk);
+const dispatcherQuery = defineQuery<DispatcherState>(QUERIES.desk);
 
 const now = (): Instant => instant(Date.now());
 
@@ -90,16 +90,16 @@ const now = (): Instant => instant(Date.now());
  * gives them what belongs to them, and grants the right to act. Reports are handled one after the other; a repeated
  * or late one of the same watch changes nothing, because each tells the whole truth.
  */
-export async function desk(input: DeskInput): Promise<void> {
-  let state = input.carried?.state ?? emptyDesk(input.firstNumber);
+export async function desk(input: DispatcherInput): Promise<void> {
+  let state = input.carried?.state ?? createDispatcherState(input.firstNumber);
   const waiting: (Report | TicketClosed)[] = [];
   const list = listedAs(LISTED.desk);
   const show = () => {
-    setCurrentDetails(describeDesk(state));
-    const holds: DeskHolds = { back: state.frozen !== null || maintenanceOf(state).open.length > 0 };
+    setCurrentDetails(describeDispatcher(state));
+    const holds: DispatcherHolds = { back: state.frozen !== null || maintenanceOf(state).open.length > 0 };
     list(holds);
   };
-  const update = (change: (desk: DeskState) => DeskState) => {
+  const update = (change: (desk: DispatcherState) => DispatcherState) => {
     state = change(state);
     show();
   };
@@ -127,7 +127,7 @@ export async function desk(input: DeskInput): Promise<void> {
     validator: (end) => refuseNoWindow(books, end),
     description: 'End a maintenance window; what is still violated is filed.',
   });
-  setHandler(deskQuery, () => state, { description: 'Open tickets, lease, freeze and recent acts of this subject.' });
+  setHandler(dispatcherQuery, () => state, { description: 'Open tickets, lease, freeze and recent acts of this subject.' });
 
   show();
   while (!workflowInfo().continueAsNewSuggested || waiting.length > 0) {
@@ -145,7 +145,7 @@ export async function desk(input: DeskInput): Promise<void> {
 
 /** The desk as one report's handling sees it; leases may change it in between. */
 interface Handling {
-  readonly input: DeskInput;
+  readonly input: DispatcherInput;
   readonly books: Books;
 }
 
@@ -154,7 +154,7 @@ async function handleReport(handling: Handling, message: Report): Promise<void> 
   if (isKnown(books, message)) return;
   const dispatch = correlate(books.get().tickets, withoutHeld(books, message), getCorrelationRules());
   await carryOut(handling, { dispatch, at: message.at });
-  books.update((desk) => pruneDesk(desk, now()));
+  books.update((desk) => pruneDispatcherState(desk, now()));
 }
 
 async function carryOut(
@@ -214,7 +214,7 @@ async function file({ input, books }: Handling, target: string | null, violation
     tickets: [...now_.tickets, open],
     filed: [...now_.filed, { target, at }],
   }));
-  const { times, ...admission } = await deskwork.admit.executeWithOptions({ summary: `admit ${id}` }, [
+  const { times, ...admission } = await bookkeepingActivities.admit.executeWithOptions({ summary: `admit ${id}` }, [
     { subject: input.subject, ticket: id },
   ]);
   const ticket: TicketInput = { filing, admission, times };
@@ -226,12 +226,12 @@ async function file({ input, books }: Handling, target: string | null, violation
   });
 }
 
-const onTicket = (desk: DeskState, id: TicketId, change: (ticket: OpenTicket) => OpenTicket): DeskState => ({
+const onTicket = (desk: DispatcherState, id: TicketId, change: (ticket: OpenTicket) => OpenTicket): DispatcherState => ({
   ...desk,
   tickets: desk.tickets.map((ticket) => (ticket.id === id ? change(ticket) : ticket)),
 });
 
-function describeDesk(desk: DeskState): string {
+function describeDispatcher(desk: DispatcherState): string {
   const { frozen, lease: held, lastReport, refused } = desk;
   const opened = desk.pastFreezes?.at(-1);
   return [

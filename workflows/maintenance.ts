@@ -1,6 +1,6 @@
 import { ApplicationFailure, condition, patched } from '@temporalio/workflow';
 import { type CorrelationRules, correlate, type Dispatch } from '../src/domain/dispatch/correlation.js';
-import { type DeskState, maintenanceOf } from '../src/domain/dispatch/desk.js';
+import { type DispatcherState, maintenanceOf } from '../src/domain/dispatch/desk.js';
 import {
   closeWindow,
   faultOfMaintenance,
@@ -110,6 +110,6 @@ export async function waitOrWindowEnd({ get, now }: Books, woken: () => boolean)
   else if (leftMs > 0) await condition(isWoken, leftMs, { summary: 'until a maintenance window ends' });
 }
 
-const isEnded = (desk: DeskState, now: Instant): boolean => windowsOver(maintenanceOf(desk), now).length > 0;
+const isEnded = (desk: DispatcherState, now: Instant): boolean => windowsOver(maintenanceOf(desk), now).length > 0;
 
 const refusal = (type: string, message: string) => ApplicationFailure.create({ type, message, nonRetryable: true });

@@ -4,7 +4,7 @@ import { writeReport } from '../../src/domain/render/report.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { QUERIES } from '../../workflows/contract.js';
-import { readDesks } from '../client/desk-states.js';
+import { readDispatchers } from '../client/desk-states.js';
 import { fetchHistoryText } from '../client/history.js';
 import { openRunOf } from '../client/open-run.js';
 import type { Running } from '../instance/bring-up.js';
@@ -14,7 +14,7 @@ import type { Running } from '../instance/bring-up.js';
  * stops with the demo, so open tickets would otherwise be lost.
  */
 export async function keepOpenTickets({ client, home }: Pick<Running, 'client' | 'home'>): Promise<void> {
-  const open = (await readDesks(client)).flatMap(({ desk }) => desk.tickets.map(({ id }) => id));
+  const open = (await readDispatchers(client)).flatMap(({ desk }) => desk.tickets.map(({ id }) => id));
   await Promise.all(open.map((id) => keepTicket(id, { client, home })));
 }
 

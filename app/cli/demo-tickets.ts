@@ -1,8 +1,8 @@
 import type { Client } from '@temporalio/client';
-import type { DeskState } from '../../src/domain/dispatch/desk.js';
+import type { DispatcherState } from '../../src/domain/dispatch/desk.js';
 import { parseTicketId, subjectOf, type TicketId, ticketId } from '../../src/domain/ids.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
-import { deskId, QUERIES } from '../../workflows/contract.js';
+import { getDispatcherId, QUERIES } from '../../workflows/contract.js';
 import type { TicketBook } from '../client/ticket-book.js';
 import type { Screen } from './screen.js';
 import { createStoryPrinter } from './story-printer.js';
@@ -52,7 +52,7 @@ const waitsForSomebody = (phase: Phase, { isTty }: Screen): boolean =>
   phase === 'escalated' || (phase === 'awaiting-approval' && !isTty);
 
 async function nextTicket(client: Client, after: TicketId): Promise<TicketId | null> {
-  const { nextNumber } = await client.workflow.getHandle(deskId(subjectOf(after))).query<DeskState>(QUERIES.desk);
+  const { nextNumber } = await client.workflow.getHandle(getDispatcherId(subjectOf(after))).query<DispatcherState>(QUERIES.desk);
   const number = (parseTicketId(after)?.number ?? nextNumber) + 1;
   return number < nextNumber ? ticketId(subjectOf(after), number) : null;
 }

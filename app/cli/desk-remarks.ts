@@ -1,12 +1,12 @@
 import { maintenanceOf } from '../../src/domain/dispatch/desk.js';
-import type { NamedDesk } from '../client/desk-states.js';
+import type { NamedDispatcher } from '../client/desk-states.js';
 import { typedCommand } from './typed-command.js';
 
 /**
  * Returns one line per freeze and per open maintenance window, to explain why there are fewer tickets or actions than
  * expected.
  */
-export function deskRemarks(desks: readonly NamedDesk[], home: string): string[] {
+export function listDispatcherNotices(desks: readonly NamedDispatcher[], home: string): string[] {
   return desks.flatMap(({ subject, desk }) => [
     ...(desk.frozen ? [`${subject} is frozen by ${desk.frozen.by}: ${desk.frozen.reason}`] : []),
     ...maintenanceOf(desk).open.map(

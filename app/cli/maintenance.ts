@@ -1,5 +1,5 @@
 import { parseDuration } from '../../src/config/parse-duration.js';
-import { type DeskState, type Freeze, maintenanceOf, type PastFreeze } from '../../src/domain/dispatch/desk.js';
+import { type DispatcherState, type Freeze, maintenanceOf, type PastFreeze } from '../../src/domain/dispatch/desk.js';
 import {
   type MaintenanceRequest,
   type MaintenanceWindow,
@@ -9,8 +9,8 @@ import {
 import { MedicError } from '../../src/domain/errors.js';
 import { violationName } from '../../src/domain/monitor/violation.js';
 import { tellAuthor } from '../../src/domain/render/story.js';
-import { deskId, MESSAGES, QUERIES } from '../../workflows/contract.js';
-import { type NamedDesk, readDesks } from '../client/desk-states.js';
+import { getDispatcherId, MESSAGES, QUERIES } from '../../workflows/contract.js';
+import { type NamedDispatcher, readDispatchers } from '../client/desk-states.js';
 import { age } from './age.js';
 import { inAWhile, type SpeakerOptions, sayAs } from './answer.js';
 import { EXIT } from './exit-codes.js';
@@ -37,7 +37,7 @@ export interface MaintenanceOptions extends Common {
 export async function beginMaintenance(options: MaintenanceOptions, screen: Screen): Promise<number> {
   const request = toRequest(options);
   return withLiveSession(options.home, async (session) => {
-    const window = await tellDesk<MaintenanceRequest>(session, options, { name: MESSAGES.maintain, message: request });
+    const window = await updateDispatcher<MaintenanceRequest>(session, options, { name: MESSAGES.maintain, message: request });
     screen.out(`${options.subject} ${window.id} of ${onWhat(window)} until ${window.until}`);
     screen.err('What is violated there until then is recorded, not filed, and nothing acts on it. Earlier:');
     screen.err(`  ${typedCommand(`maintenance end ${window.id}`, options.home)}`);
@@ -60,7 +60,7 @@ function toRequest({ target, all, for: time, reason, by }: MaintenanceOptions): 
 export const endMaintenance = (id: string, options: Common, screen: Screen): Promise<number> =>
   withLiveSession(options.home, async (session) => {
     const message = await endAs(session, id, options);
-    const window = await tellDesk(session, options, { name: MESSAGES.endMaintenance, message });
+    const window = await updateDispatcher(session, options, { name: MESSAGES.endMaintenance, message });
     const left = window.recorded.filter(({ isActive }) => isActive).length;
     screen.out(
       `${options.subject} ${id} is over; ${left === 0 ? 'nothing is left to be filed' : `${left} still violated, to be filed`}`,
@@ -75,21 +75,21 @@ export const endMaintenance = (id: string, options: Common, screen: Screen): Pro
 async function endAs({ client }: LiveSession, id: string, options: Common): Promise<WindowEnd> {
   const { subject } = options;
   const desk = await client.workflow
-    .getHandle(deskId(subject))
-    .query<DeskState>(QUERIES.desk)
+    .getHandle(getDispatcherId(subject))
+    .query<DispatcherState>(QUERIES.desk)
     .catch(throwUnknownSubject(subject));
   const window = maintenanceOf(desk).open.find((each) => each.id === id);
   const run = window ? windowName(subject, window) : '';
   return sayAs(options, { purpose: 'end of maintenance', run, said: { id, expiresAt: inAWhile(Date.now()) } });
 }
 
-const tellDesk = <T>(
+const updateDispatcher = <T>(
   { client }: LiveSession,
   { subject }: Common,
   { name, message }: { readonly name: string; readonly message: T },
 ): Promise<MaintenanceWindow> =>
   client.workflow
-    .getHandle(deskId(subject))
+    .getHandle(getDispatcherId(subject))
     .executeUpdate<MaintenanceWindow, [T]>(name, { args: [message] })
     .catch(throwRefusal)
     .catch(throwUnknownSubject(subject));
@@ -103,7 +103,7 @@ export const listMaintenance = (
   screen: Screen,
 ): Promise<number> =>
   withLiveSession(home, async ({ client }) => {
-    const desks = await readDesks(client);
+    const desks = await readDispatchers(client);
     if (json)
       printJson(
         screen,
@@ -116,7 +116,7 @@ export const listMaintenance = (
 
 /** Prints the table for `medic maintenance list`, including the recorded violations. `now` is in epoch ms. */
 export function printWindows(
-  desks: readonly NamedDesk[],
+  desks: readonly NamedDispatcher[],
   { screen, now }: { readonly screen: Screen; readonly now: number },
 ): void {
   const ago = (at: string) => `over ${age(now - Date.parse(at))} ago`;
@@ -139,7 +139,7 @@ export function printWindows(
 }
 
 /** Returns the freezes, the current one first. */
-const freezesOf = ({ frozen, pastFreezes = [] }: DeskState): readonly (Freeze & Partial<PastFreeze>)[] => [
+const freezesOf = ({ frozen, pastFreezes = [] }: DispatcherState): readonly (Freeze & Partial<PastFreeze>)[] => [
   ...(frozen ? [frozen] : []),
   ...[...pastFreezes].reverse(),
 ];

@@ -1,8 +1,8 @@
-import { type DeskState, freezeName, type Unfreeze } from '../../src/domain/dispatch/desk.js';
+import { type DispatcherState, freezeName, type Unfreeze } from '../../src/domain/dispatch/desk.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
-import { type Decision, deskId, MESSAGES, QUERIES, type TicketStatus } from '../../workflows/contract.js';
+import { type Decision, getDispatcherId, MESSAGES, QUERIES, type TicketStatus } from '../../workflows/contract.js';
 import { type AnswerOptions, answerAs, inAWhile, type SpeakerOptions, sayAs } from './answer.js';
 import { EXIT } from './exit-codes.js';
 import { throwRefusal, throwUnknownSubject } from './refusal.js';
@@ -120,7 +120,7 @@ export const freeze = (
 ): Promise<number> =>
   withLiveSession(home, async ({ client }) => {
     await client.workflow
-      .getHandle(deskId(subject))
+      .getHandle(getDispatcherId(subject))
       .signal(MESSAGES.freeze, { by: speaker(by), reason })
       .catch(throwUnknownSubject(subject));
     screen.out(`${subject} frozen: nothing acts on it`);
@@ -133,8 +133,8 @@ export const unfreeze = (
   screen: Screen,
 ): Promise<number> =>
   withLiveSession(home, async ({ client }) => {
-    const desk = client.workflow.getHandle(deskId(subject));
-    const { frozen } = await desk.query<DeskState>(QUERIES.desk).catch(throwUnknownSubject(subject));
+    const desk = client.workflow.getHandle(getDispatcherId(subject));
+    const { frozen } = await desk.query<DispatcherState>(QUERIES.desk).catch(throwUnknownSubject(subject));
     if (frozen) {
       const said = { expiresAt: inAWhile(Date.now()) };
       const request = await sayAs(options, { purpose: 'unfreeze', run: freezeName(subject, frozen), said });

@@ -7,7 +7,7 @@ import { createArchive } from '../../src/evidence/archive.js';
 import { sharedStoreOf } from '../../src/evidence/home.js';
 import { inTime } from '../../src/telemetry/in-time.js';
 import type { TicketRow } from '../../workflows/contract.js';
-import { type NamedDesk, readHoldingDesks } from '../client/desk-states.js';
+import { type NamedDispatcher, readDispatchersWithHolds } from '../client/desk-states.js';
 import { createTicketBook } from '../client/ticket-book.js';
 import type { Watcher } from '../client/watchers.js';
 import { holderOf, type RunningInstance, readInstance } from '../instance/process/instance.js';
@@ -91,7 +91,7 @@ async function askTemporal(instance: RunningInstance, home: string, hasWorker: b
     // In a multi-worker setup, another worker may respond.
     if (!hasWorker && !isShared) return NO_LISTS;
     const book = createTicketBook({ client, archive: createArchive({ home: resolve(home) }) });
-    const [desks, running] = await Promise.all([ask(() => readHoldingDesks(client)), ask(book.listRunning)]);
+    const [desks, running] = await Promise.all([ask(() => readDispatchersWithHolds(client)), ask(book.listRunning)]);
     return { running, desks, watchers: await watchers };
   } finally {
     await connection.close();
@@ -101,7 +101,7 @@ async function askTemporal(instance: RunningInstance, home: string, hasWorker: b
 const subjectsOf = (watchers: readonly Watcher[]): MedicStatus['subjects'] =>
   watchers.map(({ subject, ...watcher }) => ({ name: subject, lastLook: null, ...watcher }));
 
-const frozenIn = (desks: readonly NamedDesk[]) =>
+const frozenIn = (desks: readonly NamedDispatcher[]) =>
   desks.flatMap(({ subject, desk: { frozen } }) => (frozen ? [{ subject, by: frozen.by, reason: frozen.reason }] : []));
 
 function summary(open: readonly TicketRow[], from: MedicStatus['tickets']['from']): MedicStatus['tickets'] {

@@ -1,11 +1,11 @@
 import type { TicketRow } from '../../workflows/contract.js';
 import { allSettled } from '../client/all-settled.js';
-import { readHoldingDesks } from '../client/desk-states.js';
+import { readDispatchersWithHolds } from '../client/desk-states.js';
 import { countPollers } from '../client/pollers.js';
 import type { TicketBook } from '../client/ticket-book.js';
 import { askLists } from '../worker/ask-worker.js';
 import { age } from './age.js';
-import { deskRemarks } from './desk-remarks.js';
+import { listDispatcherNotices } from './desk-remarks.js';
 import { EXIT } from './exit-codes.js';
 import { printJson, type Screen } from './screen.js';
 import { archiveBook, onlyArchive, withSession } from './session.js';
@@ -25,7 +25,7 @@ export async function listTickets(options: TicketsOptions, screen: Screen): Prom
   if (!lists) return listByTemporal(options, screen);
   const book = archiveBook(home);
   await printTickets(await book.listOpen(lists.running), { ...options, book }, screen);
-  for (const line of deskRemarks(lists.desks, home)) screen.err(line);
+  for (const line of listDispatcherNotices(lists.desks, home)) screen.err(line);
   return EXIT.ok;
 }
 
@@ -34,12 +34,12 @@ const listByTemporal = (options: TicketsOptions, screen: Screen): Promise<number
     const [shown, pollers, desks] = await allSettled([
       ticketsOf(book, options),
       client && taskQueue ? countPollers(client, taskQueue, 'workflows') : Promise.resolve(null),
-      client ? readHoldingDesks(client).catch(() => []) : Promise.resolve([]),
+      client ? readDispatchersWithHolds(client).catch(() => []) : Promise.resolve([]),
     ]);
     await printTickets(shown, { ...options, book }, screen);
     if (why !== null && !isSilent) screen.err(onlyArchive({ why }));
     if (pollers === 0) screen.err(`no worker is there, so nothing goes on: ${typedCommand('doctor', options.home)}`);
-    for (const line of deskRemarks(desks, options.home)) screen.err(line);
+    for (const line of listDispatcherNotices(desks, options.home)) screen.err(line);
     return EXIT.ok;
   });
 

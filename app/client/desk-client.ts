@@ -1,21 +1,21 @@
 import { type Client, WorkflowNotFoundError } from '@temporalio/client';
 import type { LeaseAnswer, LeaseRequest } from '../../src/domain/dispatch/desk.js';
-import { type DeskState, openTickets, runsWithin } from '../../src/domain/dispatch/desk.js';
+import { type DispatcherState, openTickets, runsWithin } from '../../src/domain/dispatch/desk.js';
 import { actsOn, instant } from '../../src/domain/ids.js';
 import type { Report } from '../../src/domain/monitor/violation.js';
 import { inTurns } from '../../src/util/in-turns.js';
 import {
-  type DeskHolds,
-  type DeskInput,
-  type DeskPort,
-  deskId,
+  type DispatcherHolds,
+  type DispatcherInput,
+  type DispatcherPort,
+  getDispatcherId,
   LISTED,
   MESSAGES,
   QUERIES,
   WORKFLOWS,
 } from '../../workflows/contract.js';
 
-export interface DeskClientOptions {
+export interface DispatcherClientOptions {
   readonly client: Client;
   readonly taskQueue: string;
   /** Returns how long a subject is watched for a recurrence. */
@@ -42,26 +42,26 @@ async function heard(signal: () => Promise<void>): Promise<boolean> {
 }
 
 /** Creates a client for the dispatcher workflows. A report starts its dispatcher if it is not running. */
-export function createDeskClient({ client, taskQueue, recurrenceMs, firstNumber, now }: DeskClientOptions): DeskPort {
-  const handle = (subject: string) => client.workflow.getHandle(deskId(subject));
+export function createDispatcherClient({ client, taskQueue, recurrenceMs, firstNumber, now }: DispatcherClientOptions): DispatcherPort {
+  const handle = (subject: string) => client.workflow.getHandle(getDispatcherId(subject));
   const turns = inTurns(UPDATES_IN_FLIGHT);
 
   return {
     async report(report: Report) {
       if (await heard(() => handle(report.subject).signal(MESSAGES.report, report))) return;
-      const input: DeskInput = {
+      const input: DispatcherInput = {
         subject: report.subject,
         firstNumber: await firstNumber(report.subject),
         recurrenceMs: recurrenceMs(report.subject),
       };
       await client.workflow.signalWithStart(WORKFLOWS.desk, {
-        workflowId: deskId(report.subject),
+        workflowId: getDispatcherId(report.subject),
         taskQueue,
         args: [input],
         signal: MESSAGES.report,
         signalArgs: [report],
         staticSummary: `dispatcher of ${report.subject}`,
-        memo: { [LISTED.desk]: { back: false } satisfies DeskHolds },
+        memo: { [LISTED.desk]: { back: false } satisfies DispatcherHolds },
       });
     },
     lease: (request: LeaseRequest) =>
@@ -74,12 +74,12 @@ export function createDeskClient({ client, taskQueue, recurrenceMs, firstNumber,
       await handle(subject).signal(MESSAGES.release, release);
     },
     async recentRuns(of) {
-      const desk = await handle(of.subject).query<DeskState>(QUERIES.desk);
+      const desk = await handle(of.subject).query<DispatcherState>(QUERIES.desk);
       return runsWithin(desk.acts, of, instant(now()));
     },
     async openTickets(subject) {
       try {
-        const ask = () => handle(subject).query<DeskState>(QUERIES.desk);
+        const ask = () => handle(subject).query<DispatcherState>(QUERIES.desk);
         const desk = await client.withDeadline(Date.now() + QUERY_MS, ask);
         return openTickets(desk).map(({ id, target }) => ({ ticket: id, target }));
       } catch {

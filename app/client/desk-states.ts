@@ -1,38 +1,38 @@
 import type { Client } from '@temporalio/client';
-import type { DeskState } from '../../src/domain/dispatch/desk.js';
-import { type DeskHolds, deskId, LISTED, QUERIES } from '../../workflows/contract.js';
+import type { DispatcherState } from '../../src/domain/dispatch/desk.js';
+import { type DispatcherHolds, getDispatcherId, LISTED, QUERIES } from '../../workflows/contract.js';
 import { allSettled } from './all-settled.js';
 
 /** A dispatcher's subject and state. */
-export interface NamedDesk {
+export interface NamedDispatcher {
   readonly subject: string;
-  readonly desk: DeskState;
+  readonly desk: DispatcherState;
 }
 
 const QUERY_MS = 8_000;
 
 /** Returns all running dispatchers, sorted by subject. Propagates client errors if there is no response. */
-export const readDesks = (client: Client): Promise<readonly NamedDesk[]> => readThose(client, () => true);
+export const readDispatchers = (client: Client): Promise<readonly NamedDispatcher[]> => readThose(client, () => true);
 
 /**
  * Returns the dispatchers on which an operator has put a hold, according to their memo. Dispatchers started by an older
  * version have no memo, so they are included too.
  */
-export const readHoldingDesks = (client: Client): Promise<readonly NamedDesk[]> =>
-  readThose(client, (memo) => (memo?.[LISTED.desk] as DeskHolds | undefined)?.back !== false);
+export const readDispatchersWithHolds = (client: Client): Promise<readonly NamedDispatcher[]> =>
+  readThose(client, (memo) => (memo?.[LISTED.desk] as DispatcherHolds | undefined)?.back !== false);
 
 async function readThose(
   client: Client,
   isWanted: (memo: Readonly<Record<string, unknown>> | undefined) => boolean,
-): Promise<readonly NamedDesk[]> {
+): Promise<readonly NamedDispatcher[]> {
   const subjects: string[] = [];
   const query = 'WorkflowType = "desk" AND ExecutionStatus = "Running"';
   for await (const { workflowId, memo } of client.workflow.list({ query, pageSize: 1_000 }))
     if (isWanted(memo)) subjects.push(workflowId.replace(/^desk\//, ''));
-  return allSettled(subjects.sort().map(async (subject) => ({ subject, desk: await readDesk(client, subject) })));
+  return allSettled(subjects.sort().map(async (subject) => ({ subject, desk: await readDispatcher(client, subject) })));
 }
 
-const readDesk = (client: Client, subject: string): Promise<DeskState> =>
+const readDispatcher = (client: Client, subject: string): Promise<DispatcherState> =>
   client.withDeadline(Date.now() + QUERY_MS, () =>
-    client.workflow.getHandle(deskId(subject)).query<DeskState>(QUERIES.desk),
+    client.workflow.getHandle(getDispatcherId(subject)).query<DispatcherState>(QUERIES.desk),
   );

@@ -5,7 +5,7 @@ import proto from '@temporalio/proto';
 import { MedicError } from '../../src/domain/errors.js';
 import { subjectOf, ticketWorkflowId } from '../../src/domain/ids.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
-import { deskId, type Hint, MESSAGES, type Reopened, type TicketStatus } from '../../workflows/contract.js';
+import { getDispatcherId, type Hint, MESSAGES, type Reopened, type TicketStatus } from '../../workflows/contract.js';
 import { continuedRun, type History } from './history.js';
 
 const { RESET_REAPPLY_EXCLUDE_TYPE_UPDATE: UPDATES, RESET_REAPPLY_EXCLUDE_TYPE_SIGNAL: SIGNALS } =
@@ -47,7 +47,7 @@ export async function resetTicket({ client, status, turn, hint }: ResetRequest):
   });
   if (wasClosed) {
     await client.workflow.getHandle(workflowId).signal(MESSAGES.hint, hint);
-    await tellDesk(client, status);
+    await notifyDispatcher(client, status);
   }
   return runId;
 }
@@ -56,10 +56,10 @@ export async function resetTicket({ client, status, turn, hint }: ResetRequest):
  * Notifies the dispatcher that a closed ticket has reopened, so that the ticket receives its violations again. A
  * missing dispatcher is ignored, since it opens no tickets.
  */
-async function tellDesk(client: Client, { ticket, openedAt }: TicketStatus): Promise<void> {
+async function notifyDispatcher(client: Client, { ticket, openedAt }: TicketStatus): Promise<void> {
   const reopened: Reopened = { ticket, openedAt };
   try {
-    await client.workflow.getHandle(deskId(subjectOf(ticket))).signal(MESSAGES.reopened, reopened);
+    await client.workflow.getHandle(getDispatcherId(subjectOf(ticket))).signal(MESSAGES.reopened, reopened);
   } catch (error) {
     if (!(error instanceof WorkflowNotFoundError)) throw error;
   }

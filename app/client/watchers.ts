@@ -2,7 +2,7 @@ import type { Client } from '@temporalio/client';
 import proto from '@temporalio/proto';
 import { type Instant, instant } from '../../src/domain/ids.js';
 import { inTurns } from '../../src/util/in-turns.js';
-import { patrolId, WORKFLOWS } from '../../workflows/contract.js';
+import { getMonitorId, WORKFLOWS } from '../../workflows/contract.js';
 import { allSettled } from './all-settled.js';
 
 /** The worker that monitors a subject, according to Temporal. */
@@ -22,7 +22,7 @@ export async function readWatchers(client: Client, taskQueue: string): Promise<r
   const subjects: string[] = [];
   const query = `WorkflowType = "${WORKFLOWS.patrol}" AND ExecutionStatus = "Running" AND TaskQueue = "${taskQueue}"`;
   for await (const { workflowId } of client.workflow.list({ query, pageSize: 1_000 }))
-    subjects.push(workflowId.slice(patrolId('').length));
+    subjects.push(workflowId.slice(getMonitorId('').length));
   return watchersOf(client, subjects.sort());
 }
 
@@ -34,7 +34,7 @@ export function watchersOf(client: Client, subjects: readonly string[]): Promise
 
 /** Finds a subject's watcher from the watch activity, which is its monitor workflow's only long-running activity. */
 async function watcherOf(client: Client, subject: string): Promise<Watcher> {
-  const { raw } = await client.workflow.getHandle(patrolId(subject)).describe();
+  const { raw } = await client.workflow.getHandle(getMonitorId(subject)).describe();
   const [watch] = raw.pendingActivities ?? [];
   if (watch?.state === STARTED)
     return { subject, by: watch.lastWorkerIdentity || 'a worker', since: timeOf(watch.lastStartedTime) };

@@ -1,10 +1,10 @@
 import type { Client } from '@temporalio/client';
 import type { LabSubjectType } from '../../chaos/lab-type.js';
-import { type DeskState, openTickets } from '../../src/domain/dispatch/desk.js';
+import { type DispatcherState, openTickets } from '../../src/domain/dispatch/desk.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { Instant, TicketId } from '../../src/domain/ids.js';
 import type { KnownType } from '../../src/subject/type.js';
-import { deskId, QUERIES, type TicketStatus } from '../../workflows/contract.js';
+import { getDispatcherId, QUERIES, type TicketStatus } from '../../workflows/contract.js';
 
 const POLL_MS = 200;
 
@@ -59,14 +59,14 @@ export async function firstTicket(watched: Watched): Promise<TicketId | null> {
 
 async function poll(
   { client, type, withinMs, everyMs = POLL_MS }: Watched,
-  done: (desk: DeskState) => boolean,
-): Promise<DeskState> {
+  done: (desk: DispatcherState) => boolean,
+): Promise<DispatcherState> {
   const until = performance.now() + withinMs;
   let seen = 'the dispatcher has not answered yet';
   while (performance.now() < until) {
     const desk = await client.workflow
-      .getHandle(deskId(type.name))
-      .query<DeskState>(QUERIES.desk)
+      .getHandle(getDispatcherId(type.name))
+      .query<DispatcherState>(QUERIES.desk)
       .catch(() => null);
     if (desk && done(desk)) return desk;
     if (desk)

@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import type { Client } from '@temporalio/client';
 import type { LabSubjectType } from '../../chaos/lab-type.js';
 import { lastLook } from '../../chaos/last-look.js';
-import type { DeskState } from '../../src/domain/dispatch/desk.js';
+import type { DispatcherState } from '../../src/domain/dispatch/desk.js';
 import { instant, ticketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import { writeReport } from '../../src/domain/render/report.js';
 import { type Archive, createArchive } from '../../src/evidence/archive.js';
-import { type Decision, deskId, MESSAGES, QUERIES, type TicketStatus } from '../../workflows/contract.js';
+import { type Decision, getDispatcherId, MESSAGES, QUERIES, type TicketStatus } from '../../workflows/contract.js';
 import { createTicketBook, type TicketBook } from '../client/ticket-book.js';
 import { loadMedic } from '../config/medic.js';
 import { bringUp } from '../instance/bring-up.js';
@@ -111,7 +111,7 @@ function atWork({ client, type, site, book, archive, stop }: Watched): AtWork {
 
 /** Returns every ticket ever opened. This Medic instance was started for the trial, so they all belong to it. */
 async function ticketsOf(client: Client, { name }: LabSubjectType, book: TicketBook): Promise<readonly TicketStatus[]> {
-  const { nextNumber } = await client.workflow.getHandle(deskId(name)).query<DeskState>(QUERIES.desk);
+  const { nextNumber } = await client.workflow.getHandle(getDispatcherId(name)).query<DispatcherState>(QUERIES.desk);
   const numbers = Array.from({ length: nextNumber - 1 }, (_, at) => at + 1);
   return Promise.all(numbers.map((number) => book.status(ticketId(name, number))));
 }

@@ -11,7 +11,7 @@ import { createArchive } from '../../src/evidence/archive.js';
 import { type DescribeDeps, describeEvidence } from '../../src/evidence/describe.js';
 import { sharedStoreOf } from '../../src/evidence/home.js';
 import type { Listening } from '../../src/telemetry/listen.js';
-import type { DeskPort } from '../../workflows/contract.js';
+import type { DispatcherPort } from '../../workflows/contract.js';
 import { loadAgents } from '../agents/agents.js';
 import { type ErrandDeps, startErrand } from '../agents/errand.js';
 import { hasEnded } from '../client/has-ended.js';
@@ -29,7 +29,7 @@ export interface OpenIntakeOptions {
   readonly waits: ErrandDeps['waits'];
   readonly deploys: RoutingDeps['deploys'];
   readonly rooms: SubjectContexts;
-  readonly desk: Pick<DeskPort, 'report'>;
+  readonly desk: Pick<DispatcherPort, 'report'>;
   readonly evidence: DescribeDeps;
   readonly log: Logger;
   readonly now: () => number;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { writeAtomically } from '../../src/evidence/write-atomically.js';
 import { type Listening, listen } from '../../src/telemetry/listen.js';
 import type { TicketRow } from '../../workflows/contract.js';
-import type { NamedDesk } from '../client/desk-states.js';
+import type { NamedDispatcher } from '../client/desk-states.js';
 import type { Watcher } from '../client/watchers.js';
 import { bearsToken } from '../intake/signature.js';
 
@@ -12,7 +12,7 @@ import { bearsToken } from '../intake/signature.js';
 export interface Lists {
   readonly running: readonly TicketRow[];
   /** Dispatchers on which an operator has placed a hold. */
-  readonly desks: readonly NamedDesk[];
+  readonly desks: readonly NamedDispatcher[];
   /** `null` if there is only one worker, which reports its monitored subjects itself. */
   readonly watchers: readonly Watcher[] | null;
 }

@@ -18,12 +18,12 @@ import { failedWorkflowTasks, pumpSdkMetrics, SDK_METRICS_BUFFER } from '../../s
 import { startTelemetryServer } from '../../src/telemetry/server.js';
 import { temporalTelemetry } from '../../src/telemetry/temporal.js';
 import { inTurns } from '../../src/util/in-turns.js';
-import { patrolId, queues, WORKFLOWS } from '../../workflows/contract.js';
+import { getMonitorId, queues, WORKFLOWS } from '../../workflows/contract.js';
 import { createInstanceBudget } from '../budget/instance-budget.js';
 import { cleanPayloads } from '../client/clean-payloads.js';
 import { connectClient } from '../client/connection.js';
-import { createDeskClient } from '../client/desk-client.js';
-import { readHoldingDesks } from '../client/desk-states.js';
+import { createDispatcherClient } from '../client/desk-client.js';
+import { readDispatchersWithHolds } from '../client/desk-states.js';
 import { createOutbox } from '../client/outbox.js';
 import { countPollers } from '../client/pollers.js';
 import { stuckWorkflows } from '../client/stuck-workflows.js';
@@ -71,7 +71,7 @@ const buffer = new MetricsBuffer(SDK_METRICS_BUFFER);
 // long.
 const GRACE_MS = 35_000;
 /** Number of monitors started concurrently. Starting hundreds one at a time is slow on a busy server. */
-const PATROLS_AT_ONCE = 16;
+const MAX_CONCURRENT_MONITOR_STARTS = 16;
 
 Runtime.install({ ...temporalTelemetry({ log, buffer }), shutdownSignals: ['SIGTERM', 'SIGINT', 'SIGHUP'] });
 const { client, connection } = await connectClient(settings);
@@ -142,7 +142,7 @@ const parts: PartsDeps = {
   diary,
   rooms,
   agents: await openAgentReasoners(settings, thinking),
-  desk: createDeskClient({
+  desk: createDispatcherClient({
     client,
     taskQueue: settings.taskQueue,
     recurrenceMs: (subject) => getSubjectContext(rooms, subject).watch.recurrenceMs,
@@ -192,7 +192,7 @@ const watchWorker = await Worker.create({
 });
 const lists = await serveLists(settings.home, {
   running: createTicketBook({ client, archive }).listRunning,
-  desks: () => readHoldingDesks(client),
+  desks: () => readDispatchersWithHolds(client),
   watchers: async () => (store ? readWatchers(client, settings.taskQueue) : null),
 });
 const intake = await openIntake({
@@ -219,16 +219,16 @@ const server = await startTelemetryServer({
   }),
 }).catch(refuse);
 const running = Promise.all([mainWorker.run(), watchWorker.run()]);
-const turns = inTurns(PATROLS_AT_ONCE);
-const startPatrol = (subject: string) =>
+const turns = inTurns(MAX_CONCURRENT_MONITOR_STARTS);
+const startMonitor = (subject: string) =>
   client.workflow.start(WORKFLOWS.patrol, {
-    workflowId: patrolId(subject),
+    workflowId: getMonitorId(subject),
     taskQueue: main,
     args: [{ subject, watchQueue: watch, heartbeatMs }],
     workflowIdConflictPolicy: 'USE_EXISTING',
     staticSummary: `patrol of ${subject}`,
   });
-await Promise.all([...rooms.keys()].map((subject) => turns(() => startPatrol(subject))));
+await Promise.all([...rooms.keys()].map((subject) => turns(() => startMonitor(subject))));
 log.info({ address: settings.address, queue: main }, 'worker is up');
 const stopped = new AbortController();
 const overseen = Promise.all(

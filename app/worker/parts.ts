@@ -5,7 +5,7 @@ import { createAct } from '../../activities/act.js';
 import { createAuthorise } from '../../activities/authorise.js';
 import { createBudget } from '../../activities/budget.js';
 import { createDeliver } from '../../activities/deliver.js';
-import { createDeskwork } from '../../activities/deskwork.js';
+import { createBookkeepingActivities } from '../../activities/deskwork.js';
 import { createExamine } from '../../activities/examine.js';
 import { beating } from '../../activities/heartbeats.js';
 import { createJudge } from '../../activities/judge.js';
@@ -36,7 +36,7 @@ import type {
   AuthoriseActivities,
   BudgetActivities,
   DeliverActivities,
-  DeskworkActivities,
+  BookkeepingActivities,
   ExamineActivities,
   JudgeActivities,
   LookActivities,
@@ -46,7 +46,7 @@ import type {
   ThinkActivities,
   WatchActivities,
 } from '../../workflows/activity-contract.js';
-import type { DeskPort } from '../../workflows/contract.js';
+import type { DispatcherPort } from '../../workflows/contract.js';
 import { examineInThread } from '../agents/examine-in-thread.js';
 import { hasEnded } from '../client/has-ended.js';
 import { fetchHistoryText } from '../client/history.js';
@@ -64,7 +64,7 @@ import { policyOf } from './subject-policy.js';
 export interface PartsDeps {
   readonly settings: WorkerSettings;
   readonly client: Client;
-  readonly desk: DeskPort;
+  readonly desk: DispatcherPort;
   readonly outbox: Outbox;
   readonly rooms: SubjectContexts;
   /** Reasoners that explain agents' findings, keyed by agent name. */
@@ -84,7 +84,7 @@ export interface PartsDeps {
   readonly now: () => number;
 }
 
-export type MainActivities = DeskworkActivities &
+export type MainActivities = BookkeepingActivities &
   BudgetActivities &
   DeliverActivities &
   LookActivities &
@@ -112,7 +112,7 @@ export function mainActivities(deps: PartsDeps): MainActivities {
   const journalDir = join(settings.home, 'journal');
   const httpJournal = createHttpJournal({ objects: objectsOf(settings.home), now });
   return {
-    ...createDeskwork({
+    ...createBookkeepingActivities({
       rooms,
       desk,
       archive,

@@ -7,13 +7,13 @@ import type { ChildEvent } from '../../app/instance/process/supervisor.js';
 import { openChaosJournal } from '../../chaos/journal.js';
 import { injectFault } from '../../chaos/run.js';
 import { connectLab } from '../../lab/labd/client.js';
-import type { DeskState } from '../../src/domain/dispatch/desk.js';
+import type { DispatcherState } from '../../src/domain/dispatch/desk.js';
 import type { TicketId } from '../../src/domain/ids.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
 import type { TrailEvent } from '../../src/domain/ticket/trail.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { TIKV } from '../../subjects/tikv/subject.js';
-import { deskId, QUERIES } from '../../workflows/contract.js';
+import { getDispatcherId, QUERIES } from '../../workflows/contract.js';
 
 /** A complete Medic with its own lab, and the operations that a trial needs. */
 export interface OneMedic {
@@ -58,8 +58,8 @@ function medicOf({ home, running, children }: { home: string; running: Running; 
   const book = createTicketBook({ client: running.client, archive: createArchive({ home }) });
   const desk = () =>
     running.client.workflow
-      .getHandle(deskId('tikv'))
-      .query<DeskState>(QUERIES.desk)
+      .getHandle(getDispatcherId('tikv'))
+      .query<DispatcherState>(QUERIES.desk)
       .catch(() => null);
   return {
     running,

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { MockActivityEnvironment } from '@temporalio/testing';
-import { createDeskwork, type DeskworkDeps } from '../../activities/deskwork.js';
+import { createBookkeepingActivities, type BookkeepingDeps } from '../../activities/deskwork.js';
 import type { OtherTicket } from '../../src/domain/diagnosis/digest.js';
 import { ticketId } from '../../src/domain/ids.js';
 import { lampRoom } from './toy-room.js';
@@ -9,17 +9,17 @@ const LIMITS = { turns: 1, looks: 1, acts: 1, tokens: 1, usd: 1, wallMs: 1 };
 
 function deskwork(open: readonly OtherTicket[]) {
   const unused = () => Promise.reject(new Error('not asked here'));
-  const deps: DeskworkDeps = {
+  const deps: BookkeepingDeps = {
     rooms: new Map([['lamp', lampRoom({ on: true, serial: 's' }, '/bin')]]),
     desk: { report: unused, lease: unused, release: unused, recentRuns: unused, openTickets: async () => open },
-    archive: {} as DeskworkDeps['archive'],
+    archive: {} as BookkeepingDeps['archive'],
     admission: async () => ({ environment: 'lab', agent: 'keeper', limits: LIMITS }),
     waits: async () => ({ expireMs: 5, escalation: [{ afterMs: 3, tell: ['pager'] }] }),
     history: unused,
     tell: async () => {},
     now: Date.now,
   };
-  return createDeskwork(deps);
+  return createBookkeepingActivities(deps);
 }
 
 it('an admission records the closed list of causes of its subject', async () => {

@@ -12,7 +12,7 @@ import type { Subject } from '../../src/subject/protocol.js';
 import { RATE_LIMITER } from '../../subjects/rate-limiter/subject.js';
 import { REDIS } from '../../subjects/redis/subject.js';
 import { fleetTikv } from '../../subjects/tikv/fleet.js';
-import type { DeskPort } from '../../workflows/contract.js';
+import type { DispatcherPort } from '../../workflows/contract.js';
 import * as limiter from '../subjects/rate-limiter/pictures.js';
 import * as redis from '../subjects/redis/pictures.js';
 import { AT, fact, healthy, justKilled, nothing, pdUnreadable, withStore } from '../subjects/tikv/pictures.js';
@@ -35,7 +35,7 @@ async function watch<P>(subject: Subject<P>, ...runs: readonly P[][]): Promise<R
   };
   const activities = createWatch({
     rooms: new Map([[subject.name, room as unknown as SubjectContext]]),
-    desk: { report: async (report: Report) => void reports.push(report) } as DeskPort,
+    desk: { report: async (report: Report) => void reports.push(report) } as DispatcherPort,
     now: Date.now,
     onSample: () => {},
     warn: () => {},

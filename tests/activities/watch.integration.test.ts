@@ -5,7 +5,7 @@ import { createSample } from '../../activities/sample.js';
 import { createWatch } from '../../activities/watch.js';
 import { evidenceId, ticketId } from '../../src/domain/ids.js';
 import type { Report } from '../../src/domain/monitor/violation.js';
-import type { DeskPort } from '../../workflows/contract.js';
+import type { DispatcherPort } from '../../workflows/contract.js';
 import { until } from '../support/until.js';
 import { type Lamp, lampRoom } from './toy-room.js';
 
@@ -19,7 +19,7 @@ describe('the watch', () => {
   ): Promise<void> {
     const reports: Report[] = [];
     const desk = { deaf: false, samples: 0, aheadMs: 0 };
-    const port: Pick<DeskPort, 'report'> = {
+    const port: Pick<DispatcherPort, 'report'> = {
       report: async (report) => {
         if (desk.deaf) throw new Error('the server is down');
         reports.push(report);
@@ -28,7 +28,7 @@ describe('the watch', () => {
     const env = new MockActivityEnvironment();
     const watch = createWatch({
       rooms: roomsOf(lamp),
-      desk: port as DeskPort,
+      desk: port as DispatcherPort,
       now: () => Date.now() + desk.aheadMs,
       onSample: () => {
         desk.samples += 1;

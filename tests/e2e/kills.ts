@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { freeze } from '../../bench/durability/freeze.js';
 import type { TargetWish } from '../../chaos/protocol.js';
 import type { TicketId } from '../../src/domain/ids.js';
-import { deskId, MESSAGES } from '../../workflows/contract.js';
+import { getDispatcherId, MESSAGES } from '../../workflows/contract.js';
 import { slowLabctl, type TestMedic } from '../support/medic.js';
 import { until } from '../support/until.js';
 
@@ -63,7 +63,7 @@ export function killsOf(medic: TestMedic): void {
 
     it("right before the act, at the shut gate and at the open one: it runs once, also when Temporal's server dies in the proof", async () => {
       const was = await beforeKill('tikv-1');
-      const desk = medic.running.client.workflow.getHandle(deskId('tikv'));
+      const desk = medic.running.client.workflow.getHandle(getDispatcherId('tikv'));
       await desk.signal(MESSAGES.freeze, { by: 'test', reason: 'to stand at the gate' });
       await medic.kill(store(1));
       const ticket = await medic.nextTicket();

@@ -10,13 +10,13 @@ import type { ChildEvent } from '../../app/instance/process/supervisor.js';
 import { openChaosJournal } from '../../chaos/journal.js';
 import type { Injection, TargetWish } from '../../chaos/protocol.js';
 import { healInjection, injectFault } from '../../chaos/run.js';
-import type { DeskState } from '../../src/domain/dispatch/desk.js';
+import type { DispatcherState } from '../../src/domain/dispatch/desk.js';
 import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
 import type { TrailEvent } from '../../src/domain/ticket/trail.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { compiledFile, packageRoot } from '../../src/util/package-root.js';
-import { deskId, QUERIES, type TicketResult } from '../../workflows/contract.js';
+import { getDispatcherId, QUERIES, type TicketResult } from '../../workflows/contract.js';
 import { scrubHistory } from './scrub-history.js';
 import { until } from './until.js';
 
@@ -27,7 +27,7 @@ export interface TestMedic {
   readonly book: TicketBook;
   /** Deaths and returns of children so far. */
   readonly events: readonly ChildEvent[];
-  desk(): Promise<DeskState>;
+  desk(): Promise<DispatcherState>;
   /** Waits until nothing is violated and nothing is open. */
   quiet(): Promise<void>;
   kill(target: TargetWish): Promise<string>;
@@ -76,7 +76,7 @@ export function withMedic(options: TestMedicOptions = {}): TestMedic {
   const chaosJournal = () => openChaosJournal(join(home, 'chaos'));
   const inject = async (fault: string, target: TargetWish): Promise<Injection> =>
     (await injectFault({ fault, labDir: need().labDir, target, journal: chaosJournal() })).injection;
-  const desk = () => need().client.workflow.getHandle(deskId('tikv')).query<DeskState>(QUERIES.desk);
+  const desk = () => need().client.workflow.getHandle(getDispatcherId('tikv')).query<DispatcherState>(QUERIES.desk);
 
   beforeAll(async () => {
     running = await bringUp({

@@ -1,14 +1,14 @@
-import { createDeskwork, type DeskworkDeps } from '../../activities/deskwork.js';
+import { createBookkeepingActivities, type BookkeepingDeps } from '../../activities/deskwork.js';
 import { createArchive } from '../../src/evidence/archive.js';
-import type { DeskworkActivities } from '../../workflows/activity-contract.js';
+import type { BookkeepingActivities } from '../../workflows/activity-contract.js';
 
 /** The real activity that archives into a home, without what else its kind does. */
 export function archiving({
   home,
   history,
-}: { readonly home: string } & Pick<DeskworkDeps, 'history'>): Pick<DeskworkActivities, 'archive'> {
+}: { readonly home: string } & Pick<BookkeepingDeps, 'history'>): Pick<BookkeepingActivities, 'archive'> {
   const unused = () => Promise.reject(new Error('not asked here'));
-  const { archive } = createDeskwork({
+  const { archive } = createBookkeepingActivities({
     ...{ rooms: new Map(), archive: createArchive({ home }), now: Date.now, history },
     desk: { report: unused, lease: unused, release: unused, recentRuns: unused, openTickets: unused },
     ...{ admission: unused, waits: unused, tell: unused },

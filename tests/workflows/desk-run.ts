@@ -1,7 +1,7 @@
 import type { WorkflowHandle } from '@temporalio/client';
-import type { DeskState } from '../../src/domain/dispatch/desk.js';
+import type { DispatcherState } from '../../src/domain/dispatch/desk.js';
 import type { Report, Violation } from '../../src/domain/monitor/violation.js';
-import { deskId, MESSAGES, QUERIES } from '../../workflows/contract.js';
+import { getDispatcherId, MESSAGES, QUERIES } from '../../workflows/contract.js';
 import type { TestTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
 import { type AllActivities, activityDoubles, noCounts, thought } from './ticket-double.js';
@@ -13,9 +13,9 @@ export interface DeskRun {
   readonly handle: WorkflowHandle;
   /** The next report; `part` says what is not as usual in it. */
   report(active: readonly Violation[], part?: Partial<Report>): Promise<void>;
-  state(): Promise<DeskState>;
+  state(): Promise<DispatcherState>;
   /** Waits until its state is as wanted. */
-  settled(what: string, done: (state: DeskState) => boolean): Promise<DeskState>;
+  settled(what: string, done: (state: DispatcherState) => boolean): Promise<DispatcherState>;
 }
 
 /** Runs a desk whose tickets escalate at once, so that they stay open; doubles know tikv-2 and tikv-3. */
@@ -31,8 +31,8 @@ export function withDesk<T>(
   const activities = { ...activityDoubles(noCounts()), ...real };
   activities.think = async () => thought({ kind: 'escalate', why: 'a double' }, false);
   return temporal.withWorker(activities, async (taskQueue) => {
-    const handle = temporal.client.workflow.getHandle(deskId(subject));
-    const state = () => handle.query<DeskState>(QUERIES.desk);
+    const handle = temporal.client.workflow.getHandle(getDispatcherId(subject));
+    const state = () => handle.query<DispatcherState>(QUERIES.desk);
     let seq = 0;
     return work({
       subject,
@@ -42,7 +42,7 @@ export function withDesk<T>(
         seq += 1;
         const report = { subject, watch: 'w1', seq, at: new Date().toISOString(), active, suspect: [], judged: [] };
         await temporal.client.workflow.signalWithStart('desk', {
-          workflowId: deskId(subject),
+          workflowId: getDispatcherId(subject),
           taskQueue,
           args: [{ subject, firstNumber, recurrenceMs: 600_000 }],
           signal: MESSAGES.report,

@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { WorkflowNotFoundError } from '@temporalio/client';
-import { createDeskClient } from '../../app/client/desk-client.js';
+import { createDispatcherClient } from '../../app/client/desk-client.js';
 import type { LeaseAnswer, LeaseRequest } from '../../src/domain/dispatch/desk.js';
 import { ticketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
-import { deskId, MESSAGES, QUERIES, type TicketStatus } from '../../workflows/contract.js';
+import { getDispatcherId, MESSAGES, QUERIES, type TicketStatus } from '../../workflows/contract.js';
 import { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
 import { type DeskRun, withDesk as runDesk } from './desk-run.js';
@@ -37,7 +37,7 @@ function notYet(error: unknown): undefined {
 }
 
 const client = () =>
-  createDeskClient({
+  createDispatcherClient({
     client: temporal.client,
     taskQueue: 'unused',
     recurrenceMs: () => 600_000,
@@ -91,7 +91,7 @@ describe('the desk', () => {
       expect(await described.staticSummary()).toBe(`${desk.subject}/7: ${reach.message}`);
       const attributes = described.typedSearchAttributes.getAll().map(({ key, value }) => [key.name, value]);
       expect(Object.fromEntries(attributes)).toMatchObject({ MedicSubject: desk.subject, MedicSeverity: 'high' });
-      expect(described.raw.workflowExecutionInfo?.parentExecution?.workflowId).toBe(deskId(desk.subject));
+      expect(described.raw.workflowExecutionInfo?.parentExecution?.workflowId).toBe(getDispatcherId(desk.subject));
     });
   });
 

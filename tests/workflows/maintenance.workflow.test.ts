@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { type DeskState, maintenanceOf, openTickets } from '../../src/domain/dispatch/desk.js';
+import { type DispatcherState, maintenanceOf, openTickets } from '../../src/domain/dispatch/desk.js';
 import type { MaintenanceRequest, MaintenanceWindow } from '../../src/domain/dispatch/maintenance.js';
 import { MESSAGES } from '../../workflows/contract.js';
 import { withTemporal } from '../support/temporal.js';
@@ -30,7 +30,7 @@ function withDesk<T>(work: (desk: Desk) => Promise<T>): Promise<T> {
 }
 
 const DOWN = violation('store-up');
-const recordedIn = (state: DeskState) => maintenanceOf(state).open.flatMap(({ recorded }) => recorded);
+const recordedIn = (state: DispatcherState) => maintenanceOf(state).open.flatMap(({ recorded }) => recorded);
 
 it('records what is violated in a maintenance window, and files what is left when its time is over', async () => {
   await withDesk(async (desk) => {

@@ -13,8 +13,8 @@ import { createArchive } from '../../src/evidence/archive.js';
 import { createOverlayStore } from '../../src/evidence/overlay-store.js';
 import {
   type Decision,
-  type DeskInput,
-  deskId,
+  type DispatcherInput,
+  getDispatcherId,
   MESSAGES,
   QUERIES,
   type TicketInput,
@@ -133,9 +133,9 @@ describe('a closed ticket that is reset', () => {
   it('runs again, is not ended by what ended it, and is back on its desk', () =>
     withTicket(activityDoubles(noCounts(), { ruling: 'needs-approval' }), async ({ ticket, queue, input }) => {
       const { subject, id } = input.filing;
-      const desk: DeskInput = { subject, firstNumber: 100, recurrenceMs: 1_000 };
+      const desk: DispatcherInput = { subject, firstNumber: 100, recurrenceMs: 1_000 };
       const desks = temporal.client.workflow;
-      await desks.start('desk', { workflowId: deskId(subject), taskQueue: queue, args: [desk] });
+      await desks.start('desk', { workflowId: getDispatcherId(subject), taskQueue: queue, args: [desk] });
       await inPhase(ticket, 'awaiting-approval');
       await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'wrong road' });
       expect(await ticket.result()).toMatchObject({ phase: 'aborted' });
@@ -143,7 +143,7 @@ describe('a closed ticket that is reset', () => {
       await reset(await status(ticket), 1);
       const again = await inPhase(ticket, 'awaiting-approval');
       expect((await trail(ticket)).filter(({ type }) => type === 'hint')).toMatchObject([HINT]);
-      const onDesk = await desks.getHandle(deskId(subject)).query<{ tickets: { id: string }[] }>(QUERIES.desk);
+      const onDesk = await desks.getHandle(getDispatcherId(subject)).query<{ tickets: { id: string }[] }>(QUERIES.desk);
       expect(onDesk.tickets).toMatchObject([{ id }]);
       await ticket.executeUpdate(MESSAGES.decide, { args: [answerTo(again, 'approve')] });
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });

@@ -11,7 +11,7 @@ import type {
   ActActivities,
   ActOutcome,
   AuthoriseActivities,
-  DeskworkActivities,
+  BookkeepingActivities,
   JudgeActivities,
   LookActivities,
   MemoryActivities,
@@ -19,7 +19,7 @@ import type {
 } from '../../workflows/activity-contract.js';
 import type { TicketInput } from '../../workflows/contract.js';
 
-export type AllActivities = DeskworkActivities &
+export type AllActivities = BookkeepingActivities &
   LookActivities &
   MemoryActivities &
   ThinkActivities &

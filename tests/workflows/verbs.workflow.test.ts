@@ -5,7 +5,7 @@ import { runCommandLine } from '../../app/cli/command-line.js';
 import { decideVerb } from '../../app/cli/decide.js';
 import { openInstance } from '../../app/instance/process/instance.js';
 import { subjectOf, ticketWorkflowId } from '../../src/domain/ids.js';
-import { deskId, MESSAGES } from '../../workflows/contract.js';
+import { getDispatcherId, MESSAGES } from '../../workflows/contract.js';
 import { paper } from '../app/cli/paper.js';
 import { temporaryFolder } from '../app/instance/process/temporary.js';
 import { withTemporal } from '../support/temporal.js';
@@ -114,7 +114,7 @@ it('maintenance is begun, listed, remarked where tickets are listed, and ended',
   await withWorker(activityDoubles(noCounts()), async () => {
     const report = (seq: number, active: readonly object[]) =>
       temporal.client.workflow.signalWithStart('desk', {
-        workflowId: deskId(subject),
+        workflowId: getDispatcherId(subject),
         taskQueue: QUEUE,
         args: [{ subject, firstNumber: 1, recurrenceMs: 600_000 }],
         signal: MESSAGES.report,

@@ -5,7 +5,7 @@ import { inColumns, overview } from '../../src/domain/render/overview.js';
 import { inMarkdown } from '../../src/domain/text/markdown.js';
 import { hasNewSymptoms } from '../../src/domain/ticket/reopening.js';
 import type { Pending } from '../../src/domain/ticket/ticket.js';
-import { deskwork } from '../activity-options.js';
+import { bookkeepingActivities } from '../activity-options.js';
 import { amendPending } from './amend.js';
 import type { Inbox } from './messages.js';
 import { dropProposal } from './pending.js';
@@ -126,6 +126,6 @@ function approved(run: TicketRun, by: string): void {
 }
 
 const notifyPerson = (run: TicketRun, kind: 'needs-you' | 'reminder', text: string) =>
-  deskwork.notify.executeWithOptions({ summary: `${kind}: ${inMarkdown(text.split('\n')[0] ?? '')}` }, [
+  bookkeepingActivities.notify.executeWithOptions({ summary: `${kind}: ${inMarkdown(text.split('\n')[0] ?? '')}` }, [
     { ticket: run.ticket.id, kind, text, severity: run.ticket.severity },
   ]);

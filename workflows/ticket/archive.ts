@@ -1,6 +1,6 @@
 import { ActivityFailure, CancellationScope, patched } from '@temporalio/workflow';
 import { writeReport } from '../../src/domain/render/report.js';
-import { deskwork } from '../activity-options.js';
+import { bookkeepingActivities } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 
 /**
@@ -9,7 +9,7 @@ import type { TicketRun } from './run.js';
  * @returns path of the report
  */
 export async function archive({ ticket }: TicketRun): Promise<string> {
-  const { path } = await deskwork.archive.executeWithOptions({ summary: 'archive history, timeline and report' }, [
+  const { path } = await bookkeepingActivities.archive.executeWithOptions({ summary: 'archive history, timeline and report' }, [
     { ticket, report: writeReport(ticket) },
   ]);
   return path;

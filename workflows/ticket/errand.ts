@@ -4,7 +4,7 @@ import type { NextStep } from '../../src/domain/diagnosis/next-step.js';
 import { inMarkdown } from '../../src/domain/text/markdown.js';
 import { limitsLeft } from '../../src/domain/ticket/limits.js';
 import type { Examined } from '../activity-contract.js';
-import { deskwork, examining, orFailure, thinking } from '../activity-options.js';
+import { bookkeepingActivities, examining, orFailure, thinking } from '../activity-options.js';
 import { escalate } from './escalate.js';
 import { type Measurement, measure } from './measure.js';
 import type { Inbox } from './messages.js';
@@ -23,7 +23,7 @@ export const ERRAND = {
 async function accept(run: TicketRun): Promise<void> {
   const { id: ticket, severity, symptom: text, errand } = run.ticket;
   if (!errand?.askedBy)
-    await deskwork.notify.executeWithOptions({ summary: 'filed' }, [{ ticket, kind: 'filed', text, severity }]);
+    await bookkeepingActivities.notify.executeWithOptions({ summary: 'filed' }, [{ ticket, kind: 'filed', text, severity }]);
   run.move('dispatched', text);
 }
 
@@ -73,7 +73,7 @@ async function explain(run: TicketRun): Promise<boolean> {
   spendWallTime(run);
   const turn = run.ticket.turn + 1;
   run.change({ turn, spent: { ...run.ticket.spent, turns: run.ticket.spent.turns + 1 } });
-  const opened = await deskwork.openTurn.executeWithOptions({ summary: `turn ${turn}: open` }, [
+  const opened = await bookkeepingActivities.openTurn.executeWithOptions({ summary: `turn ${turn}: open` }, [
     { ticket: run.ticket.id, turn },
   ]);
   run.happen({ type: 'turn', turn, run: opened.run });

@@ -1,6 +1,6 @@
 import { writeBrief } from '../../src/domain/render/report.js';
 import { inMarkdown } from '../../src/domain/text/markdown.js';
-import { deskwork } from '../activity-options.js';
+import { bookkeepingActivities } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 
 /** Hands the ticket to a person with everything needed to take over. It holds no lease while it waits. */
@@ -9,7 +9,7 @@ export async function escalate(run: TicketRun, reason: string): Promise<void> {
   run.change({ brief });
   run.happen({ type: 'escalated', reason, brief });
   run.move('escalated', reason);
-  await deskwork.notify.executeWithOptions({ summary: `tell a person: ${inMarkdown(reason)}` }, [
+  await bookkeepingActivities.notify.executeWithOptions({ summary: `tell a person: ${inMarkdown(reason)}` }, [
     { ticket: run.ticket.id, kind: 'escalated', text: brief, severity: run.ticket.severity },
   ]);
 }

@@ -1,7 +1,7 @@
 import { everyViolation, targetOf } from '../../src/domain/ticket/ticket.js';
 import { remainderOf } from '../../src/domain/ticket/undo.js';
-import { deskwork } from '../activity-options.js';
-import { deskId, MESSAGES, type TicketClosed, type TicketResult } from '../contract.js';
+import { bookkeepingActivities } from '../activity-options.js';
+import { getDispatcherId, MESSAGES, type TicketClosed, type TicketResult } from '../contract.js';
 import { signalWorkflow } from '../signal-workflow.js';
 import { archive } from './archive.js';
 import { learn } from './recall.js';
@@ -22,13 +22,13 @@ export async function finish(run: TicketRun): Promise<TicketResult> {
   };
   // An errand has no dispatcher, and leaves nothing to learn of a service.
   if (!ticket.errand) {
-    await signalWorkflow(deskId(ticket.subject), MESSAGES.closed, closed);
+    await signalWorkflow(getDispatcherId(ticket.subject), MESSAGES.closed, closed);
     await learn(run);
   }
   const report = await archive(run);
   run.happen({ type: 'archived', report });
   if (!ticket.errand?.askedBy)
-    await deskwork.notify.executeWithOptions({ summary: `closed: ${ticket.phase}` }, [
+    await bookkeepingActivities.notify.executeWithOptions({ summary: `closed: ${ticket.phase}` }, [
       { ticket: ticket.id, kind: 'closed', text: ticket.phase, severity: ticket.severity },
     ]);
   return { ticket: ticket.id, phase: ticket.phase, proof: run.ticket.proof, report };

@@ -4,7 +4,7 @@ import type { Limits } from '../../src/domain/ticket/limits.js';
 import type { NoticeKind } from '../../src/domain/ticket/notification.js';
 import { discardDiagnosis, getNewSymptoms, hasNewSymptoms } from '../../src/domain/ticket/reopening.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
-import { deskwork } from '../activity-options.js';
+import { bookkeepingActivities } from '../activity-options.js';
 import { ATTRIBUTES } from '../ticket-start.js';
 import { dropProposal } from './pending.js';
 import { recall } from './recall.js';
@@ -59,6 +59,6 @@ function describeNewSymptoms(ticket: Ticket): string {
 }
 
 const notify = ({ ticket }: TicketRun, kind: NoticeKind, text: string) =>
-  deskwork.notify.executeWithOptions({ summary: `${kind}: new or worse symptom` }, [
+  bookkeepingActivities.notify.executeWithOptions({ summary: `${kind}: new or worse symptom` }, [
     { ticket: ticket.id, kind, text: `${ticket.id} ${text}`, severity: ticket.severity },
   ]);

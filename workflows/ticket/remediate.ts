@@ -3,7 +3,7 @@ import { proposalId } from '../../src/domain/ids.js';
 import { afterRan, restOf } from '../../src/domain/ticket/rest-of-plan.js';
 import { noteApplied } from '../../src/domain/ticket/undo.js';
 import type { StepRef } from '../activity-contract.js';
-import { deskwork } from '../activity-options.js';
+import { bookkeepingActivities } from '../activity-options.js';
 import { checkActLimit } from './act-limit.js';
 import type { StepEnd } from './act-once.js';
 import { escalate } from './escalate.js';
@@ -73,7 +73,7 @@ const isHalfDone = ({ ticket: { applied } }: TicketRun, done: number): boolean =
 /** Nobody keeps the right to act while nothing runs. */
 export const release = (run: TicketRun, unused?: StepRef): Promise<void> =>
   CancellationScope.nonCancellable(() =>
-    deskwork.release.executeWithOptions({ summary: 'give the lease back' }, [
+    bookkeepingActivities.release.executeWithOptions({ summary: 'give the lease back' }, [
       { ticket: run.ticket.id, ...run.place, unused },
     ]),
   );

@@ -5,7 +5,7 @@ import { between } from '../../src/domain/ids.js';
 import { inMarkdown } from '../../src/domain/text/markdown.js';
 import type { Permit } from '../../src/domain/ticket/ticket.js';
 import type { StepRef } from '../activity-contract.js';
-import { deskwork } from '../activity-options.js';
+import { bookkeepingActivities } from '../activity-options.js';
 import { isNewAct } from './act-limit.js';
 import { type AtStep, actOnce, type StepEnd } from './act-once.js';
 import { createSymptomNotifier } from './new-symptoms.js';
@@ -57,7 +57,7 @@ async function passGate(run: TicketRun, { permit, ref, step, undoes }: AtStep): 
   const notifyOfNewSymptoms = createSymptomNotifier(run);
   let told = '';
   for (;;) {
-    const answer = await deskwork.gate.executeWithOptions({ summary: `gate: ${inMarkdown(step.describe)}` }, [
+    const answer = await bookkeepingActivities.gate.executeWithOptions({ summary: `gate: ${inMarkdown(step.describe)}` }, [
       {
         ...ref,
         target: step.target,

@@ -4,7 +4,7 @@ import { writeBrief } from '../../src/domain/render/report.js';
 import { inMarkdown } from '../../src/domain/text/markdown.js';
 import { hasNewSymptoms } from '../../src/domain/ticket/reopening.js';
 import type { Taken } from '../../src/domain/ticket/ticket.js';
-import { deskwork } from '../activity-options.js';
+import { bookkeepingActivities } from '../activity-options.js';
 import type { Inbox } from './messages.js';
 import { isLong } from './next-run.js';
 import { dropProposal } from './pending.js';
@@ -60,6 +60,6 @@ function stateOf({ ticket }: TicketRun, by: string): string {
 }
 
 const tell = (run: TicketRun, kind: 'taken' | 'reminder', text: string) =>
-  deskwork.notify.executeWithOptions({ summary: `${kind}: ${inMarkdown(text)}` }, [
+  bookkeepingActivities.notify.executeWithOptions({ summary: `${kind}: ${inMarkdown(text)}` }, [
     { ticket: run.ticket.id, kind, text, severity: run.ticket.severity },
   ]);

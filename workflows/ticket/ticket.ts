@@ -12,7 +12,7 @@ import { refreshBrief } from '../../src/domain/render/report.js';
 import { waitsFor } from '../../src/domain/render/waits-for.js';
 import type { OpenPhase } from '../../src/domain/ticket/phases.js';
 import { openTicket, resumeTicket } from '../../src/domain/ticket/ticket.js';
-import { deskwork } from '../activity-options.js';
+import { bookkeepingActivities } from '../activity-options.js';
 import type { TicketInput, TicketResult } from '../contract.js';
 import { awaitAnswer } from './approve.js';
 import { archivedMeanwhile } from './archive.js';
@@ -115,7 +115,7 @@ async function dispatch(run: TicketRun, inbox: Inbox): Promise<void> {
   await recall(run);
   const { ticket: filed } = run;
   const text = [...(filed.memory?.recurring ?? []).map(recurrenceWords), filed.symptom].join('. ');
-  await deskwork.notify.executeWithOptions({ summary: 'filed' }, [
+  await bookkeepingActivities.notify.executeWithOptions({ summary: 'filed' }, [
     { ticket: filed.id, kind: 'filed', text, severity: filed.severity },
   ]);
   if (filed.flapping) return escalate(run, 'this target had too many tickets within the hour: a person has to look');
@@ -140,7 +140,7 @@ function handedOver(run: TicketRun, inbox: Inbox): Promise<void> {
 
 async function remind(run: TicketRun): Promise<void> {
   run.happen({ type: 'reminded', waitingFor: 'a person' });
-  await deskwork.notify.executeWithOptions({ summary: 'reminder' }, [
+  await bookkeepingActivities.notify.executeWithOptions({ summary: 'reminder' }, [
     {
       ticket: run.ticket.id,
       kind: 'reminder',

@@ -12,7 +12,7 @@ import { limitsLeft, turnLimit } from '../../src/domain/ticket/limits.js';
 import { markHandled } from '../../src/domain/ticket/reopening.js';
 import { expectedCause } from '../../src/domain/ticket/ticket.js';
 import type { StateObservation } from '../activity-contract.js';
-import { deskwork, looking, orFailure, thinking } from '../activity-options.js';
+import { bookkeepingActivities, looking, orFailure, thinking } from '../activity-options.js';
 import { conclude, type Seen } from './conclude.js';
 import { escalate } from './escalate.js';
 import { lookAt } from './look.js';
@@ -31,7 +31,7 @@ export async function turn(run: TicketRun, inbox: Inbox): Promise<void> {
   if (end) return escalate(run, end);
   const number = run.ticket.turn + 1;
   run.change({ turn: number, spent: { ...run.ticket.spent, turns: run.ticket.spent.turns + 1 } });
-  const { run: seenBy, others = NO_OTHERS } = await deskwork.openTurn.executeWithOptions(
+  const { run: seenBy, others = NO_OTHERS } = await bookkeepingActivities.openTurn.executeWithOptions(
     { summary: `turn ${number}: open` },
     [{ ticket: run.ticket.id, turn: number }],
   );

@@ -2,7 +2,7 @@ import { condition } from '@temporalio/workflow';
 import { between, type Instant } from '../../src/domain/ids.js';
 import type { NoticeKind } from '../../src/domain/ticket/notification.js';
 import { later, type Moment, momentsAhead } from '../../src/domain/ticket/waits.js';
-import { deskwork } from '../activity-options.js';
+import { bookkeepingActivities } from '../activity-options.js';
 import { isLong } from './next-run.js';
 import type { TicketRun } from './run.js';
 
@@ -69,7 +69,7 @@ async function tell(
   { what, kind, text }: PersonAwaited['telling'] & { readonly what: string },
 ): Promise<void> {
   run.happen({ type: 'told', who, waitingFor: what });
-  await deskwork.notify.executeWithOptions({ summary: `nobody answered: tell ${who.join(', ')}` }, [
+  await bookkeepingActivities.notify.executeWithOptions({ summary: `nobody answered: tell ${who.join(', ')}` }, [
     { ticket: run.ticket.id, kind, text: `nobody answered yet: ${text}`, severity: run.ticket.severity, to: who },
   ]);
 }

@@ -7,11 +7,11 @@ import { readWatchers, type Watcher } from '../../client/watchers.js';
 
 /** Checks for problems that can exist even while a worker is polling: unmonitored subjects and stuck workflows. */
 export async function workflowFindings(client: Client, taskQueue: string): Promise<Finding[]> {
-  const [watched, stuck] = await allSettled([patrols(client, taskQueue), stuckWorkflows({ client, taskQueue })]);
+  const [watched, stuck] = await allSettled([checkMonitors(client, taskQueue), stuckWorkflows({ client, taskQueue })]);
   return [watched, stuck ? fix('workflows', stuck.text.replace(/\n+/g, '. ')) : ok('workflows', 'all go on')];
 }
 
-async function patrols(client: Client, taskQueue: string): Promise<Finding> {
+async function checkMonitors(client: Client, taskQueue: string): Promise<Finding> {
   const all = await readWatchers(client, taskQueue);
   const blind = all.filter(({ by }) => by === null).map(({ subject }) => subject);
   if (blind.length > 0) return fix('watched', `nobody watches ${listed(blind)} (${blind.length} of ${all.length})`);

@@ -43,7 +43,7 @@ export interface PastFreeze extends Freeze {
 const MOST_PAST_FREEZES = 20;
 
 /** Lifts the freeze and records who lifted it, along with the original details and reason. */
-export function thaw(desk: DeskState, end: Pick<PastFreeze, 'endedBy' | 'endedAt' | 'signed'>): DeskState {
+export function thaw(desk: DispatcherState, end: Pick<PastFreeze, 'endedBy' | 'endedAt' | 'signed'>): DispatcherState {
   const { frozen, pastFreezes = [] } = desk;
   if (!frozen) return desk;
   return { ...desk, frozen: null, pastFreezes: [...pastFreezes, { ...frozen, ...end }].slice(-MOST_PAST_FREEZES) };
@@ -94,7 +94,7 @@ export function isOutdated(last: LastReport | null, { watch, seq, givenOutMs = 0
 }
 
 /** The dispatcher's whole state. It is bounded in size and carried through continue-as-new. */
-export interface DeskState {
+export interface DispatcherState {
   readonly nextNumber: number;
   /** Open tickets, and quiet ones that still have active violations. */
   readonly tickets: readonly OpenTicket[];
@@ -116,9 +116,9 @@ export interface DeskState {
 }
 
 /** Returns the dispatcher's maintenance windows, or an empty set if it never had any. */
-export const maintenanceOf = ({ maintenance }: DeskState): MaintenanceBook => maintenance ?? NO_MAINTENANCE;
+export const maintenanceOf = ({ maintenance }: DispatcherState): MaintenanceBook => maintenance ?? NO_MAINTENANCE;
 
-export const emptyDesk = (nextNumber: number): DeskState => ({
+export const createDispatcherState = (nextNumber: number): DispatcherState => ({
   nextNumber,
   tickets: [],
   lease: null,
@@ -154,10 +154,10 @@ const HOUR_MS = 3_600_000;
 
 /** Grants or refuses a lease. A repeated request from the run that has the lease renews it and counts nothing twice. */
 export function grantLease(
-  desk: DeskState,
+  desk: DispatcherState,
   request: LeaseRequest,
   now: Instant,
-): { desk: DeskState; answer: LeaseAnswer } {
+): { desk: DispatcherState; answer: LeaseAnswer } {
   const refusal = whyNot(desk, request, now);
   if (refusal) return { desk, answer: { granted: false, ...refusal } };
   const until = new Date(Date.parse(now) + request.forMs).toISOString();
@@ -166,7 +166,7 @@ export function grantLease(
 }
 
 function whyNot(
-  desk: DeskState,
+  desk: DispatcherState,
   request: LeaseRequest,
   now: Instant,
 ): Omit<Extract<LeaseAnswer, { granted: false }>, 'granted'> | null {
@@ -224,7 +224,7 @@ export interface Release {
 }
 
 /** Releases a lease. A lease that belongs to another run is left in place. */
-export const releaseLease = (desk: DeskState, { run, unused }: Release): DeskState => ({
+export const releaseLease = (desk: DispatcherState, { run, unused }: Release): DispatcherState => ({
   ...desk,
   lease: desk.lease?.run === run ? null : desk.lease,
   acts: desk.acts.filter(({ key }) => key !== unused),
@@ -233,12 +233,12 @@ export const releaseLease = (desk: DeskState, { run, unused }: Release): DeskSta
 /** Maximum number of tickets per target per hour. The next one is escalated immediately. */
 export const FILING_LIMIT_PER_HOUR = 6;
 
-export const isFlapping = (desk: DeskState, target: Target | null, now: Instant): boolean =>
+export const isFlapping = (desk: DispatcherState, target: Target | null, now: Instant): boolean =>
   desk.filed.filter((f) => f.target === target && between(f.at, now) < HOUR_MS).length >= FILING_LIMIT_PER_HOUR;
 
 /** Returns the recently resolved ticket that these violations are a recurrence of, if any. */
 export const recurrenceOf = (
-  desk: DeskState,
+  desk: DispatcherState,
   fingerprints: readonly string[],
   { now, withinMs }: { now: Instant; withinMs: number },
 ): TicketId | null =>
@@ -246,7 +246,7 @@ export const recurrenceOf = (
     ?.ticket ?? null;
 
 /** Removes finished and outdated entries. */
-export const pruneDesk = (desk: DeskState, now: Instant): DeskState => ({
+export const pruneDispatcherState = (desk: DispatcherState, now: Instant): DispatcherState => ({
   ...desk,
   tickets: desk.tickets.filter((ticket) => !ticket.quiet || ticket.active.length > 0),
   filed: desk.filed.filter((f) => between(f.at, now) < HOUR_MS).slice(-200),
@@ -267,7 +267,7 @@ export interface Closing {
  * next report opens a ticket for it. Any other outcome was a deliberate decision, so the ticket stays quiet until its
  * violations clear.
  */
-export function closeTicket(desk: DeskState, { ticket, phase, at, fingerprints, target }: Closing): DeskState {
+export function closeTicket(desk: DispatcherState, { ticket, phase, at, fingerprints, target }: Closing): DispatcherState {
   const closing = desk.tickets.find((open) => open.id === ticket);
   const tickets = desk.tickets.filter((open) => open.id !== ticket);
   if (phase === 'resolved')
@@ -287,11 +287,11 @@ export interface Reopening {
  * Restores a closed ticket to the dispatcher, with the violations that it was suppressing. Any other violations belong
  * to other tickets by then.
  */
-export function reopenTicket(desk: DeskState, { ticket, openedAt }: Reopening): DeskState {
+export function reopenTicket(desk: DispatcherState, { ticket, openedAt }: Reopening): DispatcherState {
   const quiet = desk.tickets.find((open) => open.id === ticket);
   const reopened = { id: ticket, openedAt, target: quiet?.target ?? null, active: quiet?.active ?? [] };
   return { ...desk, tickets: [...desk.tickets.filter((open) => open.id !== ticket), reopened] };
 }
 
 /** Returns the tickets whose workflows are running. */
-export const openTickets = (desk: DeskState): readonly OpenTicket[] => desk.tickets.filter((ticket) => !ticket.quiet);
+export const openTickets = (desk: DispatcherState): readonly OpenTicket[] => desk.tickets.filter((ticket) => !ticket.quiet);

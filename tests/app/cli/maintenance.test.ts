@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { runCommandLine } from '../../../app/cli/command-line.js';
-import { deskRemarks } from '../../../app/cli/desk-remarks.js';
+import { listDispatcherNotices } from '../../../app/cli/desk-remarks.js';
 import { printWindows } from '../../../app/cli/maintenance.js';
-import { emptyDesk } from '../../../src/domain/dispatch/desk.js';
+import { createDispatcherState } from '../../../src/domain/dispatch/desk.js';
 import { closeWindow, holdBack, NO_MAINTENANCE, openWindow } from '../../../src/domain/dispatch/maintenance.js';
 import { later } from '../../../src/domain/ticket/waits.js';
 import { violation } from '../../workflows/ticket-double.js';
@@ -21,7 +21,7 @@ function books() {
   return holdBack(open, report, new Set()).book;
 }
 
-const DESK = { subject: 'tikv', desk: { ...emptyDesk(1), maintenance: books() } };
+const DESK = { subject: 'tikv', desk: { ...createDispatcherState(1), maintenance: books() } };
 
 describe('medic maintenance', () => {
   it('lists the open windows and those that are over, with what they recorded', () => {
@@ -37,7 +37,7 @@ describe('medic maintenance', () => {
     const { screen, out } = paper();
     const freeze = { by: 'ana', reason: 'audit', at: NOW };
     const ended = { ...freeze, endedBy: 'ben', endedAt: later(NOW, HOUR), signed: false };
-    const desk = { ...emptyDesk(1), frozen: freeze, pastFreezes: [ended] };
+    const desk = { ...createDispatcherState(1), frozen: freeze, pastFreezes: [ended] };
     printWindows([{ subject: 'tikv', desk }], { screen, now: Date.parse(NOW) + 2 * HOUR });
     expect(out()).toEqual([
       'freeze\ttikv\tall\tfrozen\tana\taudit\t-',
@@ -53,13 +53,13 @@ describe('medic maintenance', () => {
 
   it('says that there is none', () => {
     const { screen, out, err } = paper();
-    printWindows([{ subject: 'tikv', desk: emptyDesk(1) }], { screen, now: 0 });
+    printWindows([{ subject: 'tikv', desk: createDispatcherState(1) }], { screen, now: 0 });
     expect([out(), err()]).toEqual([[], ['no maintenance window, and none was lately']]);
   });
 
   it('is remarked where tickets are listed, as a freeze is', () => {
     const frozen = { by: 'bob', reason: 'audit', at: NOW };
-    expect(deskRemarks([{ ...DESK, desk: { ...DESK.desk, frozen } }], '.medic')).toEqual([
+    expect(listDispatcherNotices([{ ...DESK, desk: { ...DESK.desk, frozen } }], '.medic')).toEqual([
       'tikv is frozen by bob: audit',
       'tikv maintenance m2 of tikv-2 until 2026-01-02T06:00:00.000Z: 1 recorded, not filed (./medic maintenance list)',
     ]);

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { Context } from '@temporalio/activity';
 import { readWatchers } from '../../../app/client/watchers.js';
 import { createFleetView } from '../../../app/worker/fleet-view.js';
-import { patrolId } from '../../../workflows/contract.js';
+import { getMonitorId } from '../../../workflows/contract.js';
 import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';
 
@@ -14,7 +14,7 @@ const patrolled = (use: (queue: string) => Promise<void>): Promise<void> =>
     const { client } = temporal;
     const start = (subject: string, watchQueue: string) =>
       client.workflow.start('patrol', {
-        workflowId: patrolId(subject),
+        workflowId: getMonitorId(subject),
         taskQueue: queue,
         args: [{ subject, watchQueue, heartbeatMs: 600_000 }],
       });

@@ -15,7 +15,7 @@ import type { TrailEvent } from '../../../src/domain/ticket/trail.js';
 import { createArchive } from '../../../src/evidence/archive.js';
 import { unpackBundle } from '../../../src/evidence/bundle.js';
 import { compiledFile } from '../../../src/util/package-root.js';
-import type { DeskworkActivities } from '../../../workflows/activity-contract.js';
+import type { BookkeepingActivities } from '../../../workflows/activity-contract.js';
 import { MESSAGES } from '../../../workflows/contract.js';
 import { type Paper, paper } from '../../app/cli/paper.js';
 import { withHome } from '../../src/evidence/home.js';
@@ -151,7 +151,7 @@ describe('a ticket that waits for a person for very long', () => {
 
 /** With its real history, as the worker does it. */
 const archiveIn =
-  (home: string): DeskworkActivities['archive'] =>
+  (home: string): BookkeepingActivities['archive'] =>
   async ({ ticket, report }) => {
     const run = Context.current().info.workflowExecution?.runId;
     const history = await fetchHistoryText(temporal.client, ticketWorkflowId(ticket.id), run);

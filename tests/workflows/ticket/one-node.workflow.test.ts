@@ -1,13 +1,13 @@
 import { chmodSync, existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { createDeskwork, type DeskworkDeps } from '../../../activities/deskwork.js';
-import { createDeskClient } from '../../../app/client/desk-client.js';
+import { createBookkeepingActivities, type BookkeepingDeps } from '../../../activities/deskwork.js';
+import { createDispatcherClient } from '../../../app/client/desk-client.js';
 import { resetTicket } from '../../../app/client/reset.js';
 import type { NextStep } from '../../../src/domain/diagnosis/next-step.js';
-import type { DeskState } from '../../../src/domain/dispatch/desk.js';
+import type { DispatcherState } from '../../../src/domain/dispatch/desk.js';
 import { loadPlaybook } from '../../../src/playbooks/load.js';
-import { deskId, QUERIES } from '../../../workflows/contract.js';
+import { getDispatcherId, QUERIES } from '../../../workflows/contract.js';
 import { playbookOf, withFiles } from '../../src/playbooks/folder.js';
 import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';
@@ -49,7 +49,7 @@ while [ "$3" = 1 ] && [ ! -e ${go} ]; do sleep 0.05; done
     };
     await temporal.withWorker(withLeases(house), async (queue) => {
       const args = [{ subject: 'tikv', firstNumber: 100, recurrenceMs: 1_000 }];
-      const desk = await temporal.client.workflow.start('desk', { workflowId: deskId('tikv'), taskQueue: queue, args });
+      const desk = await temporal.client.workflow.start('desk', { workflowId: getDispatcherId('tikv'), taskQueue: queue, args });
       const start = () => startTicket(temporal, { input: ticketInput(), queue });
       await work({ house, go: () => writeFileSync(go, ''), start }).finally(() => desk.terminate('the test is over'));
     });
@@ -60,16 +60,16 @@ while [ "$3" = 1 ] && [ ! -e ${go} ]; do sleep 0.05; done
 
 /** The right to act is the desk's to give, as it is outside of tests. */
 function withLeases(house: House): House['activities'] {
-  const desk = createDeskClient({
+  const desk = createDispatcherClient({
     ...{ client: temporal.client, taskQueue: 'unused', now: Date.now },
     ...{ recurrenceMs: () => 1_000, firstNumber: async () => 1 },
   });
-  const { gate, release } = createDeskwork({ desk, now: Date.now } as unknown as DeskworkDeps);
+  const { gate, release } = createBookkeepingActivities({ desk, now: Date.now } as unknown as BookkeepingDeps);
   return Object.assign(house.activities, { gate, release });
 }
 
 const leaseNow = async () =>
-  (await temporal.client.workflow.getHandle(deskId('tikv')).query<DeskState>(QUERIES.desk)).lease;
+  (await temporal.client.workflow.getHandle(getDispatcherId('tikv')).query<DispatcherState>(QUERIES.desk)).lease;
 const plan = ['do tikv-2 1', 'do tikv-2 2', 'do tikv-2 3'];
 const whyNotYet = async (ticket: Handle) =>
   (await trail(ticket)).flatMap((event) => (event.type === 'gate' && !event.granted ? [event.reason] : []));

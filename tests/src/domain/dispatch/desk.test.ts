@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import {
   closeTicket,
-  emptyDesk,
+  createDispatcherState,
   FILING_LIMIT_PER_HOUR,
   grantLease,
   isFlapping,
@@ -9,7 +9,7 @@ import {
   type LeaseRequest,
   openTickets,
   outlineOf,
-  pruneDesk,
+  pruneDispatcherState,
   recurrenceOf,
   releaseLease,
   runsWithin,
@@ -31,7 +31,7 @@ const request = (part: Partial<LeaseRequest> = {}): LeaseRequest => ({
   rate: { times: 2, withinMs: HOUR },
   ...part,
 });
-const desk = emptyDesk(1);
+const desk = createDispatcherState(1);
 
 describe('the acting lease', () => {
   it('goes to one run at a time and is free again when it is over or given back', () => {
@@ -135,7 +135,7 @@ describe('closing a ticket', () => {
     expect(after.tickets).toMatchObject([{ id: 'tikv/1', quiet: true, active: [violation] }]);
     expect(openTickets(after)).toEqual([]);
     const cleared = { ...after, tickets: after.tickets.map((t) => ({ ...t, active: [] })) };
-    expect(pruneDesk(cleared, at(20)).tickets).toEqual([]);
+    expect(pruneDispatcherState(cleared, at(20)).tickets).toEqual([]);
   });
 });
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { emptyDesk, grantLease } from '../../../../src/domain/dispatch/desk.js';
+import { createDispatcherState, grantLease } from '../../../../src/domain/dispatch/desk.js';
 import {
   closeWindow,
   faultOfMaintenance,
@@ -78,7 +78,7 @@ describe('a maintenance window', () => {
   });
 
   it('forbids to act on its target, and only there', () => {
-    const desk = { ...emptyDesk(1), maintenance: withWindow('tikv-2') };
+    const desk = { ...createDispatcherState(1), maintenance: withWindow('tikv-2') };
     const ask = (target: string, at = NOW) =>
       grantLease(
         desk,
