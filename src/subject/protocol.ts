@@ -20,7 +20,7 @@ import type { Capacity, CommandRow, HttpRow } from '../policy/row.js';
  */
 export interface Subject<P> {
   readonly name: string;
-  readonly invariants: readonly Invariant<P>[];
+  readonly invariants: readonly HealthCheck<P>[];
   /** The complete list of cause classes, excluding `other`. */
   readonly causes: readonly CauseClass<P>[];
   /**
@@ -189,7 +189,7 @@ export interface HttpAnswer {
   readonly node: string | null;
 }
 
-export interface Invariant<P> {
+export interface HealthCheck<P> {
   readonly name: string;
   readonly title: string;
   /**

@@ -1,4 +1,4 @@
-import type { Action, CauseClass, DiagnosisRule, Invariant, Suspect } from './protocol.js';
+import type { Action, CauseClass, DiagnosisRule, HealthCheck, Suspect } from './protocol.js';
 
 /*
  * One service may be part of another, like the store behind a rate limiter. What is known of it then holds for its part of the whole
@@ -8,10 +8,10 @@ import type { Action, CauseClass, DiagnosisRule, Invariant, Suspect } from './pr
 /** Where the part stands in a picture of the whole. */
 export type PartOf<Whole, Part> = (whole: Whole) => Part;
 
-export const invariantWithin = <Whole, Part>(
-  invariant: Invariant<Part>,
+export const liftHealthCheck = <Whole, Part>(
+  invariant: HealthCheck<Part>,
   partOf: PartOf<Whole, Part>,
-): Invariant<Whole> => ({ ...invariant, check: (whole) => invariant.check(partOf(whole)) });
+): HealthCheck<Whole> => ({ ...invariant, check: (whole) => invariant.check(partOf(whole)) });
 
 export const causeWithin = <Whole, Part>(cause: CauseClass<Part>, partOf: PartOf<Whole, Part>): CauseClass<Whole> => ({
   ...cause,

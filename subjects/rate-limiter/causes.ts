@@ -1,11 +1,11 @@
 import type { Target } from '../../src/domain/ids.js';
 import { isWhole } from '../../src/domain/monitor/violation.js';
-import type { CauseClass, Invariant, Judged } from '../../src/subject/protocol.js';
+import type { CauseClass, HealthCheck, Judged } from '../../src/subject/protocol.js';
 import { causeWithin } from '../../src/subject/within.js';
 import { CAUSES as OF_REDIS } from '../redis/causes.js';
 import { statusWords } from '../shared/processes/status.js';
 import { allOf, no, unknown, yes } from '../shared/verdicts/judged.js';
-import { INVARIANTS } from './invariants.js';
+import { HEALTH_CHECKS } from './invariants.js';
 import {
   answering,
   changedLimits,
@@ -69,7 +69,7 @@ const tooFewNodes: Cause = {
 };
 
 function holds(picture: LimiterState, name: string): Judged {
-  const { title, check } = INVARIANTS.find((one) => one.name === name) as Invariant<LimiterState>;
+  const { title, check } = HEALTH_CHECKS.find((one) => one.name === name) as HealthCheck<LimiterState>;
   const result = check(picture);
   const [found] = result.broken;
   if (found) return no(found.message);

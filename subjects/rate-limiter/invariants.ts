@@ -1,16 +1,16 @@
 import type { Reading } from '../../src/domain/monitor/reading.js';
 import type { Severity } from '../../src/domain/monitor/violation.js';
-import type { Invariant } from '../../src/subject/protocol.js';
-import { invariantWithin } from '../../src/subject/within.js';
+import type { HealthCheck } from '../../src/subject/protocol.js';
+import { liftHealthCheck } from '../../src/subject/within.js';
 import { INVARIANTS as OF_REDIS } from '../redis/invariants.js';
 import { primariesOf, setsIn } from '../redis/picture/look-up.js';
 import { broken, checkEach, checkOf, type Finding, HOLDS, LATE, UNKNOWN } from '../shared/verdicts/check.js';
 import type { Clients, LimiterNode, LimiterState, Tenant } from './picture.js';
 import { P95_MS } from './profiles.js';
 
-type LimiterInvariant = Invariant<LimiterState>;
+type LimiterHealthCheck = HealthCheck<LimiterState>;
 
-const nodeAnswers: LimiterInvariant = {
+const nodeAnswers: LimiterHealthCheck = {
   name: 'node-answers',
   title: 'each node answers',
   use: 'files',
@@ -31,7 +31,7 @@ const seenByClients = (
   { name, title, severity }: { readonly name: string; readonly title: string; readonly severity: Severity },
   /** Returns `null` if the check passes. */
   judge: (clients: Clients, picture: LimiterState) => string | Finding | null,
-): LimiterInvariant => ({
+): LimiterHealthCheck => ({
   ...{ name, title, use: 'files' },
   check(picture) {
     const { clients }: { readonly clients: Reading<Clients> } = picture;
@@ -83,7 +83,7 @@ const decidesQuickly = seenByClients(
 const MOST_IMMORTAL = 100;
 
 /** Checks for keys without an expiry, which are never cleaned up. The service itself writes none. */
-const keysExpire: LimiterInvariant = {
+const keysExpire: LimiterHealthCheck = {
   name: 'keys-expire',
   title: 'what is counted expires',
   use: 'files',
@@ -100,12 +100,12 @@ const keysExpire: LimiterInvariant = {
 };
 
 /** Health checks for a rate limiter and the Redis that stores its counters. */
-export const INVARIANTS: readonly LimiterInvariant[] = [
+export const HEALTH_CHECKS: readonly LimiterHealthCheck[] = [
   nodeAnswers,
   limitsKept,
   callsAdmitted,
   callsDecided,
   decidesQuickly,
   keysExpire,
-  ...OF_REDIS.map((invariant) => invariantWithin(invariant, ({ redis }: LimiterState) => redis)),
+  ...OF_REDIS.map((invariant) => liftHealthCheck(invariant, ({ redis }: LimiterState) => redis)),
 ];

@@ -12,7 +12,7 @@ import { ACTIONS } from './actions.js';
 import { CAUSES, UPSTREAM } from './causes.js';
 import { COMMAND_ROWS } from './command-rows.js';
 import { HTTP_ROWS } from './http-rows.js';
-import { INVARIANTS } from './invariants.js';
+import { HEALTH_CHECKS } from './invariants.js';
 import { changedLimits, changeWords, nodeNamed, statusOf } from './picture/look-up.js';
 import { clientsLine, summaryOf } from './picture/summary.js';
 import type { LimiterNode, LimiterState } from './picture.js';
@@ -22,7 +22,7 @@ import { firstLooks, RULES, RULES_VERSION } from './rules.js';
 /** A three-node rate limiter that stores its counters in Redis. */
 export const RATE_LIMITER: Subject<LimiterState> = {
   name: 'rate-limiter',
-  invariants: INVARIANTS,
+  invariants: HEALTH_CHECKS,
   causes: CAUSES,
   upstream: UPSTREAM,
   actions: ACTIONS,

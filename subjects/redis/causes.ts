@@ -1,6 +1,6 @@
 import type { Target } from '../../src/domain/ids.js';
 import { opposite } from '../../src/domain/monitor/reading.js';
-import type { CauseClass, Invariant, Judged } from '../../src/subject/protocol.js';
+import type { CauseClass, HealthCheck, Judged } from '../../src/subject/protocol.js';
 import { allOf, ifAvailable, no, unknown, yes } from '../shared/verdicts/judged.js';
 import { isChanged } from './actions/restore-setting.js';
 import { processRuns } from './actions/witnessed.js';
@@ -38,11 +38,11 @@ const serves: Redis['isGone'] = (picture, node) =>
 
 /** Builds the recovery check for a cause whose only symptom is that these health checks fail for the target. */
 const shownBy =
-  (...invariants: readonly Invariant<RedisState>[]): Redis['isGone'] =>
+  (...invariants: readonly HealthCheck<RedisState>[]): Redis['isGone'] =>
   (picture, target) =>
     allOf(...invariants.map((invariant) => holds(picture, serverIn(target), invariant)));
 
-function holds(picture: RedisState, target: Target, invariant: Invariant<RedisState>): Judged {
+function holds(picture: RedisState, target: Target, invariant: HealthCheck<RedisState>): Judged {
   const { known, broken, unjudged = [] } = invariant.check(picture);
   const found = broken.find((one) => one.target === target);
   if (found) return no(found.message);

@@ -1,4 +1,4 @@
-import type { Invariant, Subject } from '../../src/subject/protocol.js';
+import type { HealthCheck, Subject } from '../../src/subject/protocol.js';
 import { obstacleRows } from '../shared/host-diagnostics/rows.js';
 import type { Service } from '../shared/processes/manager.js';
 import { TOOL_ROWS } from './command-rows.js';
@@ -59,7 +59,7 @@ const SOME_HOSTS = `- Each node runs as a unit of systemd on its host (\`tikv-20
  * Adapts a health check to an external cluster. Medic sends no probe reads or writes to such a cluster and relies on
  * client metrics, if there are any.
  */
-function inFleet(invariant: Invariant<TikvState>, hasClients: boolean): Invariant<TikvState> {
+function inFleet(invariant: HealthCheck<TikvState>, hasClients: boolean): HealthCheck<TikvState> {
   if (invariant.name === 'probe-ok') return { ...invariant, use: hasClients ? 'files' : 'evidence' };
   // Low disk space also opens a ticket here. An overloaded machine cannot cause it.
   if (invariant.name === 'store-has-space') return { ...invariant, use: 'files' };

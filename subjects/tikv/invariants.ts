@@ -1,4 +1,4 @@
-import type { Invariant } from '../../src/subject/protocol.js';
+import type { HealthCheck } from '../../src/subject/protocol.js';
 import { leadersBalanced, storeHasSpace } from './invariants/balance.js';
 import { leadersSpread } from './invariants/concentration.js';
 import { inTime } from './invariants/in-time.js';
@@ -19,7 +19,7 @@ import type { TikvState } from './picture.js';
  * Health checks for a TiKV cluster. The `evidence` checks open no tickets until a recorded soak test under load shows
  * that they do not fire.
  */
-export const INVARIANTS: readonly Invariant<TikvState>[] = [
+export const HEALTH_CHECKS: readonly HealthCheck<TikvState>[] = [
   ...[
     storeReachable,
     storeUp,

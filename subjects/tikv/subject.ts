@@ -4,7 +4,7 @@ import { ACTIONS } from './actions.js';
 import { CAUSES, UPSTREAM } from './causes.js';
 import { TOOL_ROWS } from './command-rows.js';
 import { HTTP_ROWS } from './http-rows.js';
-import { INVARIANTS } from './invariants.js';
+import { HEALTH_CHECKS } from './invariants.js';
 import { clientsLine } from './picture/clients.js';
 import { expectationsOf } from './picture/expectations.js';
 import { identityOf } from './picture/identity.js';
@@ -24,7 +24,7 @@ import { SIGNS } from './signs.js';
 /** TiKV with its PD group. */
 export const TIKV: Subject<TikvState> = {
   name: 'tikv',
-  invariants: INVARIANTS,
+  invariants: HEALTH_CHECKS,
   causes: CAUSES,
   upstream: UPSTREAM,
   actions: ACTIONS,

@@ -2,14 +2,14 @@ import { mayReturn } from '../../domain/diagnosis/board.js';
 import type { Digest } from '../../domain/diagnosis/digest.js';
 import type { NextStep } from '../../domain/diagnosis/next-step.js';
 import { isWhole } from '../../domain/monitor/violation.js';
-import type { Invariant } from '../../subject/protocol.js';
+import type { HealthCheck } from '../../subject/protocol.js';
 import type { Board } from './board.js';
 import { hasActed } from './has-acted.js';
 import { lookAgain } from './looks.js';
 
 export interface Calm<P> {
   readonly digest: Digest;
-  readonly checks: readonly Invariant<P>[];
+  readonly checks: readonly HealthCheck<P>[];
   readonly picture: P;
 }
 

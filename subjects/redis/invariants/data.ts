@@ -1,19 +1,19 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { isUnavailable } from '../../../src/domain/monitor/reading.js';
-import type { Invariant } from '../../../src/subject/protocol.js';
+import type { HealthCheck } from '../../../src/subject/protocol.js';
 import { broken, checkEach, type Finding, HOLDS, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
 import { lastInfo, limitsOf, primariesOf, serversOf } from '../picture/look-up.js';
 import { refusalOf } from '../picture/refusals.js';
 import { bytesWords } from '../picture/words.js';
 import type { RedisState, Server } from '../picture.js';
 
-type RedisInvariant = Invariant<RedisState>;
+type RedisHealthCheck = HealthCheck<RedisState>;
 
 /**
  * Checks that each replica is following its primary. If there is no primary, that is reported as the problem instead of
  * the broken link.
  */
-export const replicates: RedisInvariant = {
+export const replicates: RedisHealthCheck = {
   name: 'replicates',
   title: 'each replica follows its primary',
   use: 'files',
@@ -38,7 +38,7 @@ function replicaFinding(picture: RedisState, { name, set, info }: Server): Findi
  * Detects a replica that keeps dropping out of the replication stream and repeats full syncs without catching up. The
  * primary counts the syncs. The violation targets the replica if a single one is affected.
  */
-export const syncsOnce: RedisInvariant = {
+export const syncsOnce: RedisHealthCheck = {
   name: 'syncs-once',
   title: 'replicas do not copy everything again and again',
   use: 'files',
@@ -64,7 +64,7 @@ function lostReplica(picture: RedisState, { set }: Server): Target | null {
   return lost && !another ? lost.name : null;
 }
 
-export const takesWrites: RedisInvariant = {
+export const takesWrites: RedisHealthCheck = {
   name: 'takes-writes',
   title: 'no primary refuses writes',
   use: 'files',
@@ -81,7 +81,7 @@ export const takesWrites: RedisInvariant = {
 /**
  * Checks for unintended evictions. A cache evicts by design, so its evictions count only after `maxmemory` was changed.
  */
-export const keepsKeys: RedisInvariant = {
+export const keepsKeys: RedisHealthCheck = {
   name: 'keeps-keys',
   title: 'no keys are evicted that were to stay',
   use: 'files',
@@ -98,7 +98,7 @@ export const keepsKeys: RedisInvariant = {
     }),
 };
 
-export const persists: RedisInvariant = {
+export const persists: RedisHealthCheck = {
   name: 'persists',
   title: 'what is to be saved can be saved',
   use: 'files',

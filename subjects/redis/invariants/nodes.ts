@@ -1,13 +1,13 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Invariant } from '../../../src/subject/protocol.js';
+import type { HealthCheck } from '../../../src/subject/protocol.js';
 import { broken, checkEach, type Finding, HOLDS, LATE, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
 import { failoverOf } from '../picture/failover.js';
 import { isSilent, lastInfo, limitsOf, serversOf, setsIn } from '../picture/look-up.js';
 import type { RedisState, Sentinel, Server } from '../picture.js';
 
-type RedisInvariant = Invariant<RedisState>;
+type RedisHealthCheck = HealthCheck<RedisState>;
 
-export const answers: RedisInvariant = {
+export const answers: RedisHealthCheck = {
   name: 'answers',
   title: 'each server and each Sentinel answers',
   use: 'files',
@@ -28,7 +28,7 @@ function answerOf(node: Server | Sentinel): Finding {
 /**
  * Checks that each replica set has a primary to accept writes. The violation targets the lost primary, if one is known.
  */
-export const hasPrimary: RedisInvariant = {
+export const hasPrimary: RedisHealthCheck = {
   name: 'has-primary',
   title: 'somebody takes writes',
   use: 'files',
@@ -57,7 +57,7 @@ function primaryFinding(picture: RedisState, set: Target): Finding {
   return broken('critical', `none of ${serversOf(picture, set).length} servers takes writes: ${failover.why}`);
 }
 
-export const takesClients: RedisInvariant = {
+export const takesClients: RedisHealthCheck = {
   name: 'takes-clients',
   title: 'new clients can connect',
   use: 'files',
@@ -80,7 +80,7 @@ const isFull = ({ reach }: Pick<Server, 'reach'>): boolean =>
   reach.known && reach.value.kind === 'refuses' && /max number of clients/i.test(reach.value.why);
 
 /** Checks each server's latency against its own best, because latency depends on the network path. */
-export const answersQuick: RedisInvariant = {
+export const answersQuick: RedisHealthCheck = {
   name: 'answers-quick',
   title: 'each server answers as quickly as ever',
   use: 'files',

@@ -1,12 +1,12 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Invariant } from '../../../src/subject/protocol.js';
+import type { HealthCheck } from '../../../src/subject/protocol.js';
 import { broken, checkOf, type Finding, HOLDS, UNKNOWN } from '../../shared/verdicts/check.js';
 import { failoverOf } from '../picture/failover.js';
 import { ageIn, limitsOf, primariesOf } from '../picture/look-up.js';
 import type { ClusterState, RedisState, Server } from '../picture.js';
 
 /** Checks slot coverage in a Redis Cluster. Keys in a slot without an owner cannot be read or written. */
-export const slotsCovered: Invariant<RedisState> = {
+export const slotsCovered: HealthCheck<RedisState> = {
   name: 'slots-covered',
   title: 'each slot of a cluster has an owner',
   use: 'files',

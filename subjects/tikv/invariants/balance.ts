@@ -1,4 +1,4 @@
-import type { Invariant } from '../../../src/subject/protocol.js';
+import type { HealthCheck } from '../../../src/subject/protocol.js';
 import { broken, checkEach, checkOf, type Finding, HOLDS, UNKNOWN } from '../../shared/verdicts/check.js';
 import { isTiFlashStore } from '../picture/engine.js';
 import { freeRatioOf } from '../picture/free-space.js';
@@ -7,7 +7,7 @@ import type { PdStore, TikvState } from '../picture.js';
 import { PROFILES } from '../profiles.js';
 
 /** Evidence only. After a repair PD can leave leader counts uneven, which is harmless. */
-export const leadersBalanced: Invariant<TikvState> = {
+export const leadersBalanced: HealthCheck<TikvState> = {
   name: 'leaders-balanced',
   title: 'leaders are spread over the stores',
   use: 'evidence',
@@ -18,7 +18,7 @@ export const leadersBalanced: Invariant<TikvState> = {
  * Checks each store's free space. Below the threshold PD moves no more regions to the store, and TiKV stops writing
  * well before the disk is full.
  */
-export const storeHasSpace: Invariant<TikvState> = {
+export const storeHasSpace: HealthCheck<TikvState> = {
   name: 'store-has-space',
   title: 'each store has free space',
   use: 'evidence',

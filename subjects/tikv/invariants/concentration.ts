@@ -1,4 +1,4 @@
-import type { Invariant } from '../../../src/subject/protocol.js';
+import type { HealthCheck } from '../../../src/subject/protocol.js';
 import { broken, checkOf, type Finding, HOLDS, UNKNOWN } from '../../shared/verdicts/check.js';
 import { isTiFlashStore } from '../picture/engine.js';
 import { timesOf } from '../picture/look-up.js';
@@ -25,7 +25,7 @@ const OTHERS_UP = 2;
  * hold a peer. The check compares leader scores, which is what PD balances, so different weights can give equal scores
  * for unequal counts. The target is the cluster, because the store itself is healthy.
  */
-export const leadersSpread: Invariant<TikvState> = {
+export const leadersSpread: HealthCheck<TikvState> = {
   name: 'leaders-spread',
   title: 'no store leads everything',
   use: 'files',

@@ -1,6 +1,6 @@
 import type { Gap } from '../../../src/domain/monitor/reading.js';
 import { isWhole } from '../../../src/domain/monitor/violation.js';
-import type { Invariant } from '../../../src/subject/protocol.js';
+import type { HealthCheck } from '../../../src/subject/protocol.js';
 import { type Finding, LATE, unknownWithout } from '../../shared/verdicts/check.js';
 import type { TikvState } from '../picture.js';
 
@@ -12,7 +12,7 @@ export const findingOfGap = (gap: Gap, { late }: TikvState): Finding =>
  * Wraps a health check that depends on heartbeats, elections or timeouts. A failure counts as unknown while the cluster
  * lags because its machine is overloaded. A pass still counts.
  */
-export const inTime = (invariant: Invariant<TikvState>): Invariant<TikvState> => ({
+export const inTime = (invariant: HealthCheck<TikvState>): HealthCheck<TikvState> => ({
   ...invariant,
   check(picture) {
     const check = invariant.check(picture);

@@ -1,5 +1,5 @@
 import type { Reading } from '../../../src/domain/monitor/reading.js';
-import type { Invariant } from '../../../src/subject/protocol.js';
+import type { HealthCheck } from '../../../src/subject/protocol.js';
 import { asOld, broken, checkOf, type Finding, HOLDS, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
 import { IMPORT_WORDS, isImportLike } from '../picture/maintenance.js';
 import { brakesIn, brakeWords, forgottenSchedulers } from '../picture/orders.js';
@@ -9,7 +9,7 @@ import type { TikvState } from '../picture.js';
  * Checks for non-default scheduler configuration. Evictions and pauses are also used for maintenance, in which case an
  * operator must confirm or end them. The check reads PD's own configuration, so load and latency cannot make it fail.
  */
-export const ordersAsShipped: Invariant<TikvState> = {
+export const ordersAsShipped: HealthCheck<TikvState> = {
   name: 'orders-as-shipped',
   title: 'PD schedules as it does by itself',
   use: 'files',

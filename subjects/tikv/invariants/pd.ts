@@ -1,5 +1,5 @@
 import { isUnavailable } from '../../../src/domain/monitor/reading.js';
-import type { Invariant } from '../../../src/subject/protocol.js';
+import type { HealthCheck } from '../../../src/subject/protocol.js';
 import { broken, checkEach, checkOf, type Finding, HOLDS, UNKNOWN } from '../../shared/verdicts/check.js';
 import { describeClusterIdChange } from '../picture/cluster-id.js';
 import { ageIn, doesAnswer, timesOf } from '../picture/look-up.js';
@@ -9,7 +9,7 @@ import type { PdMember, TikvState } from '../picture.js';
 import { findingOfGap } from './in-time.js';
 
 /** Checks that each PD member responds. A lost member reduces fault tolerance even though clients do not notice. */
-export const pdMembers: Invariant<TikvState> = {
+export const pdMembers: HealthCheck<TikvState> = {
   name: 'pd-members',
   title: 'each PD answers',
   use: 'files',
@@ -24,7 +24,7 @@ export const pdMembers: Invariant<TikvState> = {
  * An unreadable PD is a violation in itself. Meanwhile, everything derived from PD is unknown, so it clears no other
  * violation.
  */
-export const pdQuorum: Invariant<TikvState> = {
+export const pdQuorum: HealthCheck<TikvState> = {
   name: 'pd-quorum',
   title: 'PD has a quorum and can be read',
   use: 'files',
@@ -32,7 +32,7 @@ export const pdQuorum: Invariant<TikvState> = {
 };
 
 /** Checks that PD has a leader and that etcd agrees on it. Otherwise PD cannot serve requests, even with a quorum. */
-export const pdLeader: Invariant<TikvState> = {
+export const pdLeader: HealthCheck<TikvState> = {
   name: 'pd-leader',
   title: 'PD has one leader',
   use: 'files',
@@ -40,7 +40,7 @@ export const pdLeader: Invariant<TikvState> = {
 };
 
 /** A PD that restarts on empty data directories has a quorum and a leader, but no store can join it. */
-export const pdClusterId: Invariant<TikvState> = {
+export const pdClusterId: HealthCheck<TikvState> = {
   name: 'pd-cluster-id',
   title: 'PD keeps its cluster ID',
   use: 'files',

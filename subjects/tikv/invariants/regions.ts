@@ -1,6 +1,6 @@
 import { factOf, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { Check, Severity } from '../../../src/domain/monitor/violation.js';
-import type { Invariant } from '../../../src/subject/protocol.js';
+import type { HealthCheck } from '../../../src/subject/protocol.js';
 import { asOld, broken, checkOf, type Finding, HOLDS, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
 import { ageIn, pdNamed, timesOf } from '../picture/look-up.js';
 import { isLost, youthOfLeader } from '../picture/pd-opinion.js';
@@ -17,7 +17,7 @@ import type { TikvState } from '../picture.js';
  */
 
 /** Fails if there are regions whose leader PD does not know. */
-export const regionsHaveLeader: Invariant<TikvState> = {
+export const regionsHaveLeader: HealthCheck<TikvState> = {
   name: 'regions-have-leader',
   title: 'each region has a leader',
   use: 'files',
@@ -28,7 +28,7 @@ export const regionsHaveLeader: Invariant<TikvState> = {
  * Counts regions whose new leader cannot reach a lost peer, which is the earliest signal. Learners that PD adds do not
  * count.
  */
-export const regionsNoPendingPeer: Invariant<TikvState> = {
+export const regionsNoPendingPeer: HealthCheck<TikvState> = {
   name: 'regions-no-pending-peer',
   title: 'no region has a pending peer',
   use: 'files',
@@ -40,7 +40,7 @@ export const regionsNoPendingPeer: Invariant<TikvState> = {
 };
 
 /** Region leaders report a peer as down only after it has been silent for minutes. */
-export const regionsNoDownPeer: Invariant<TikvState> = {
+export const regionsNoDownPeer: HealthCheck<TikvState> = {
   name: 'regions-no-down-peer',
   title: 'no region has a down peer',
   use: 'files',
@@ -52,7 +52,7 @@ export const regionsNoDownPeer: Invariant<TikvState> = {
 };
 
 /** Detects regions with fewer peers than the placement rules require. Evidence only, because PD repairs this itself. */
-export const regionsNoMissingPeer: Invariant<TikvState> = {
+export const regionsNoMissingPeer: HealthCheck<TikvState> = {
   name: 'regions-no-missing-peer',
   title: 'no region misses a peer',
   use: 'evidence',

@@ -1,4 +1,4 @@
-import type { Invariant } from '../../../src/subject/protocol.js';
+import type { HealthCheck } from '../../../src/subject/protocol.js';
 import { broken, checkEach, checkOf, type Finding, HOLDS, UNKNOWN } from '../../shared/verdicts/check.js';
 import { isFailing, troubleOfClients } from '../picture/clients.js';
 import type { TikvState } from '../picture.js';
@@ -6,7 +6,7 @@ import { PROFILES } from '../profiles.js';
 import { findingOfGap } from './in-time.js';
 
 /** Checks what a client experiences, which no status from PD can substitute for. */
-export const probeOk: Invariant<TikvState> = {
+export const probeOk: HealthCheck<TikvState> = {
   name: 'probe-ok',
   title: 'a key of each region can be written and read',
   use: 'files',
@@ -15,7 +15,7 @@ export const probeOk: Invariant<TikvState> = {
 };
 
 /** Evidence only. On a loaded machine, latency says little about the cluster. */
-export const probeFast: Invariant<TikvState> = {
+export const probeFast: HealthCheck<TikvState> = {
   name: 'probe-fast',
   title: 'the probe is served quickly',
   use: 'evidence',
@@ -23,7 +23,7 @@ export const probeFast: Invariant<TikvState> = {
 };
 
 /** Checks that each store serves its clients as usual. Applies to clusters with client metrics. */
-export const clientsServed: Invariant<TikvState> = {
+export const clientsServed: HealthCheck<TikvState> = {
   name: 'clients-served',
   title: 'each store serves its clients as usual',
   use: 'files',

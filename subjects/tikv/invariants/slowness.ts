@@ -1,5 +1,5 @@
 import { factOf } from '../../../src/domain/monitor/reading.js';
-import type { Invariant } from '../../../src/subject/protocol.js';
+import type { HealthCheck } from '../../../src/subject/protocol.js';
 import { broken, checkEach, type Finding, HOLDS, UNKNOWN } from '../../shared/verdicts/check.js';
 import { pdOpinionOf } from '../picture/pd-opinion.js';
 import { isDrained, leaderLossOf, serviceOf, slowAnswersOf, slowLinksIn, slowRiseOf } from '../picture/trends.js';
@@ -12,7 +12,7 @@ import { asOne } from './together.js';
  * because scores stay high for minutes after the cause is gone.
  */
 
-export const peersFast: Invariant<TikvState> = {
+export const peersFast: HealthCheck<TikvState> = {
   name: 'peers-fast',
   title: 'no store finds the network to another one slow',
   use: 'evidence',
@@ -35,7 +35,7 @@ export const peersFast: Invariant<TikvState> = {
 /**
  * Detects higher response times. A link with latency below one second and no packet loss does not raise TiKV's scores.
  */
-export const answersQuick: Invariant<TikvState> = {
+export const answersQuick: HealthCheck<TikvState> = {
   name: 'answers-quick',
   title: 'no store answers much later than it used to',
   use: 'evidence',
@@ -48,7 +48,7 @@ export const answersQuick: Invariant<TikvState> = {
     }),
 };
 
-export const storeNotSlow: Invariant<TikvState> = {
+export const storeNotSlow: HealthCheck<TikvState> = {
   name: 'store-not-slow',
   title: 'no store reports itself slow',
   use: 'evidence',
@@ -68,7 +68,7 @@ export const storeNotSlow: Invariant<TikvState> = {
   },
 };
 
-export const leadersFast: Invariant<TikvState> = {
+export const leadersFast: HealthCheck<TikvState> = {
   name: 'leaders-fast',
   title: 'no store serves much slower than the others',
   use: 'evidence',
@@ -81,7 +81,7 @@ export const leadersFast: Invariant<TikvState> = {
     }),
 };
 
-export const leadersStay: Invariant<TikvState> = {
+export const leadersStay: HealthCheck<TikvState> = {
   name: 'leaders-stay',
   title: 'no store that runs loses its leaders',
   use: 'evidence',

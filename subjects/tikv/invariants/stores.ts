@@ -1,5 +1,5 @@
 import type { Severity } from '../../../src/domain/monitor/violation.js';
-import type { Invariant } from '../../../src/subject/protocol.js';
+import type { HealthCheck } from '../../../src/subject/protocol.js';
 import { ageWords } from '../../shared/verdicts/age.js';
 import { broken, checkEach, type Finding, HOLDS, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
 import { isTiFlashStore, TIFLASH_LOSS } from '../picture/engine.js';
@@ -16,7 +16,7 @@ import { asOne } from './together.js';
  * Checks each store's status port. A dead process refuses Medic's client at once and a frozen one does not respond,
  * long before PD notices.
  */
-export const storeReachable: Invariant<TikvState> = {
+export const storeReachable: HealthCheck<TikvState> = {
   name: 'store-reachable',
   title: 'each store answers on its status port',
   use: 'files',
@@ -36,7 +36,7 @@ export const storeReachable: Invariant<TikvState> = {
  * Checks the port that clients and other stores use, which is separate from the status port. PD keeps reporting a store
  * as Up while this port is closed.
  */
-export const storeServes: Invariant<TikvState> = {
+export const storeServes: HealthCheck<TikvState> = {
   name: 'store-serves',
   title: 'each store takes connections of clients',
   use: 'evidence',
@@ -54,7 +54,7 @@ export const storeServes: Invariant<TikvState> = {
 };
 
 /** Checks that PD has fresh heartbeats from each store and that no store is being removed. */
-export const storeUp: Invariant<TikvState> = {
+export const storeUp: HealthCheck<TikvState> = {
   name: 'store-up',
   title: 'PD calls each store Up',
   use: 'files',

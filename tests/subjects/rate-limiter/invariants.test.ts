@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
-import { INVARIANTS } from '../../../subjects/rate-limiter/invariants.js';
+import { HEALTH_CHECKS } from '../../../subjects/rate-limiter/invariants.js';
 import type { LimiterState } from '../../../subjects/rate-limiter/picture.js';
 import { DIED, node, picture, redis, served, server, silent, tenant } from './pictures.js';
 
-const checked = (seen: LimiterState) => INVARIANTS.map((invariant) => invariant.check(seen));
+const checked = (seen: LimiterState) => HEALTH_CHECKS.map((invariant) => invariant.check(seen));
 const brokenIn = (seen: LimiterState) =>
   checked(seen).flatMap(({ invariant, broken }) =>
     broken.map(({ target, message }) => `${invariant} ${target}: ${message}`),

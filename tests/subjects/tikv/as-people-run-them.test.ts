@@ -1,14 +1,14 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
 import { aboutOf } from '../../../subjects/tikv/invariants/alerts.js';
-import { INVARIANTS } from '../../../subjects/tikv/invariants.js';
+import { HEALTH_CHECKS } from '../../../subjects/tikv/invariants.js';
 import type { PdStore, TikvState, Vitals } from '../../../subjects/tikv/picture.js';
 import { RULES } from '../../../subjects/tikv/rules.js';
 import { ANSWERS, fact, healthy, leadership, pdStore, REFUSED, secondsAgo, withStore } from './pictures.js';
 
 /** Everything that would file a ticket, as `invariant target: message`. */
 const filed = (picture: TikvState): string[] =>
-  INVARIANTS.filter(({ use }) => use === 'files').flatMap(({ name, check }) =>
+  HEALTH_CHECKS.filter(({ use }) => use === 'files').flatMap(({ name, check }) =>
     check(picture).broken.map(({ target, message }) => `${name} ${target}: ${message}`),
   );
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { INVARIANTS } from '../../../subjects/tikv/invariants.js';
+import { HEALTH_CHECKS } from '../../../subjects/tikv/invariants.js';
 import { summaryOf } from '../../../subjects/tikv/picture/summary.js';
 import type { ScoreRise, TikvState, Vitals } from '../../../subjects/tikv/picture.js';
 import {
@@ -19,7 +19,7 @@ import {
   witness,
 } from './pictures.js';
 
-const checks = (picture: TikvState) => INVARIANTS.map((invariant) => invariant.check(picture));
+const checks = (picture: TikvState) => HEALTH_CHECKS.map((invariant) => invariant.check(picture));
 const check = (picture: TikvState, name: string) => checks(picture).find(({ invariant }) => invariant === name)!;
 
 const broken = (picture: TikvState) =>
@@ -39,7 +39,7 @@ describe('the invariants of a healthy cluster', () => {
   });
 
   it('file everything but latency, balance, disk, missing peers and the signs that only watching tells', () => {
-    expect(INVARIANTS.filter(({ use }) => use === 'files').map(({ name }) => name)).toEqual([
+    expect(HEALTH_CHECKS.filter(({ use }) => use === 'files').map(({ name }) => name)).toEqual([
       'store-reachable',
       'store-up',
       'pd-members',
@@ -175,7 +175,7 @@ describe('PD', () => {
     const deaf = { reach: REFUSED, quorum: nothing };
     const picture = withPd(withPd(pdUnreadable(), 'pd-0', deaf), 'pd-2', deaf);
     expect(broken(picture)).toEqual([expect.stringMatching(/^pd-quorum pd: PD has no quorum: 0 of 3 see one/)]);
-    const members = INVARIANTS.find(({ name }) => name === 'pd-members')!.check(picture);
+    const members = HEALTH_CHECKS.find(({ name }) => name === 'pd-members')!.check(picture);
     expect(members).toMatchObject({ known: false, unjudged: ['pd-0', 'pd-1', 'pd-2'] });
   });
 

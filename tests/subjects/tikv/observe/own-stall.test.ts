@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { totalStallMs } from '../../../../src/host/responsive-clock.js';
-import { INVARIANTS } from '../../../../subjects/tikv/invariants.js';
+import { HEALTH_CHECKS } from '../../../../subjects/tikv/invariants.js';
 import { isSomethingDown, withoutOwnStall } from '../../../../subjects/tikv/observe/own-stall.js';
 import type { TikvState } from '../../../../subjects/tikv/picture.js';
 import { until } from '../../../support/until.js';
@@ -25,7 +25,7 @@ const seenAfter = (picture: TikvState, lostMs: number): TikvState => ({
 });
 
 const broken = (picture: TikvState) =>
-  INVARIANTS.map((invariant) => invariant.check(picture)).flatMap((check) =>
+  HEALTH_CHECKS.map((invariant) => invariant.check(picture)).flatMap((check) =>
     check.broken.map(({ target }) => `${check.invariant} ${target ?? '-'}`),
   );
 
@@ -78,7 +78,7 @@ describe('a machine that is too busy', () => {
   it('does not say that PD of a lab beside it has no quorum', () => {
     expect(broken(quorumLost())).toContain('pd-quorum pd');
     expect(broken(late(quorumLost()))).toEqual([]);
-    const quorum = INVARIANTS.find(({ name }) => name === 'pd-quorum')!;
+    const quorum = HEALTH_CHECKS.find(({ name }) => name === 'pd-quorum')!;
     expect(quorum.check(late(quorumLost()))).toEqual({ invariant: 'pd-quorum', known: false, broken: [], late: true });
   });
 
@@ -87,7 +87,7 @@ describe('a machine that is too busy', () => {
   });
 
   it('says of what it cannot tell that it is late, and of nothing else', () => {
-    const reachable = INVARIANTS.find(({ name }) => name === 'store-reachable')!;
+    const reachable = HEALTH_CHECKS.find(({ name }) => name === 'store-reachable')!;
     const told = (picture: TikvState) => reachable.check(late(picture));
     expect(told(withStore(healthy(), 'tikv-1', { reach: SILENT }))).toMatchObject({ unjudged: ['tikv-1'], late: true });
     expect(told(withStore(healthy(), 'tikv-1', { reach: nothing }))).not.toHaveProperty('late');
@@ -107,8 +107,8 @@ describe('a machine that is too busy', () => {
   });
 
   it('still says that all is well', () => {
-    expect(INVARIANTS.map((invariant) => invariant.check(late(healthy())))).toEqual(
-      INVARIANTS.map((invariant) => invariant.check(healthy())),
+    expect(HEALTH_CHECKS.map((invariant) => invariant.check(late(healthy())))).toEqual(
+      HEALTH_CHECKS.map((invariant) => invariant.check(healthy())),
     );
   });
 });
