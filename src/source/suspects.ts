@@ -1,7 +1,7 @@
 import { BAD_DEPLOY } from '../domain/diagnosis/cause.js';
 import type { ShellCall } from '../domain/diagnosis/query.js';
 import { SOURCE_HOST } from '../policy/readers/git.js';
-import type { Assessment, DiagnosisRule, Facts, Suspect } from '../subject/protocol.js';
+import type { Assessment, DiagnosisRule, Facts, CandidateCause } from '../subject/protocol.js';
 import { brokenBefore, type Change, changeOf, type Deployed, short, type WithDeployed } from './deployed.js';
 import { pathsOf } from './revisions.js';
 import { ROLL_BACK } from './roll-back.js';
@@ -15,19 +15,19 @@ type Rule = DiagnosisRule<WithDeployed>;
 export const withDeploys = (rules: readonly Rule[]): readonly Rule[] => [
   ...rules.map((rule) => ({
     ...rule,
-    suspects: (target: string, picture: WithDeployed) => suspecting(rule.suspects(target, picture), picture),
+    suspects: (target: string, picture: WithDeployed) => addDeployCandidates(rule.suspects(target, picture), picture),
   })),
   {
     name: 'since-a-deploy',
     matches: (violations) => (violations.length > 0 ? 'cluster' : null),
-    suspects: (_, picture) => suspecting([], picture),
+    suspects: (_, picture) => addDeployCandidates([], picture),
   },
 ];
 
-function suspecting(
-  others: readonly Suspect<WithDeployed>[],
+function addDeployCandidates(
+  others: readonly CandidateCause<WithDeployed>[],
   { deployed }: WithDeployed,
-): readonly Suspect<WithDeployed>[] {
+): readonly CandidateCause<WithDeployed>[] {
   const change = deployed && changeOf(deployed);
   return change ? [...others, newRevision({ deployed, change }, others), oldRevision({ deployed, change })] : others;
 }
@@ -41,7 +41,7 @@ interface Deploying {
  * The candidate cause that the new revision broke the service. It is supported only if nothing else explains the
  * problem.
  */
-function newRevision(of: Deploying, others: readonly Suspect<WithDeployed>[]): Suspect<WithDeployed> {
+function newRevision(of: Deploying, others: readonly CandidateCause<WithDeployed>[]): CandidateCause<WithDeployed> {
   const { deployed, change } = of;
   const [now, good] = [short(change.now.revision), short(change.good.revision)];
   const commits = commitsOf(deployed, change);
@@ -73,7 +73,7 @@ function newRevision(of: Deploying, others: readonly Suspect<WithDeployed>[]): S
  * The competing hypothesis that the problem predates the deploy, so a rollback would not help. It must be refuted
  * before rolling back.
  */
-function oldRevision({ deployed, change }: Deploying): Suspect<WithDeployed> {
+function oldRevision({ deployed, change }: Deploying): CandidateCause<WithDeployed> {
   const good = short(change.good.revision);
   return {
     cause: { class: 'other', target: good },
@@ -99,7 +99,7 @@ const open = (because: string): Assessment => ({ status: 'open', confidence: 0.3
  * Returns the rollback repair. There is none if the older revision might be unable to read the newer one's data, or if
  * no deploy command is configured.
  */
-function cureOf({ deployed, change }: Deploying): Pick<Suspect<WithDeployed>, 'cure'> {
+function cureOf({ deployed, change }: Deploying): Pick<CandidateCause<WithDeployed>, 'cure'> {
   const { source, changed } = deployed;
   if (!source.deploy || !changed || changed.schema.length > 0) return {};
   const [now, good] = [short(change.now.revision), short(change.good.revision)];

@@ -289,10 +289,10 @@ export interface DiagnosisRule<P> {
    * Lists all candidate causes, most likely first. Each can be refuted by its queries. The cluster state only supplies
    * names and IDs for the queries, and must not be used to assess the causes.
    */
-  suspects(target: Target, picture: P): readonly Suspect<P>[];
+  suspects(target: Target, picture: P): readonly CandidateCause<P>[];
 }
 
-export interface Suspect<P> {
+export interface CandidateCause<P> {
   readonly cause: Cause;
   readonly claim: string;
   /** Queries that could support or refute the cause. A query shared by several causes runs once. */

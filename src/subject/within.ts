@@ -1,4 +1,4 @@
-import type { Action, CauseClass, DiagnosisRule, HealthCheck, Suspect } from './protocol.js';
+import type { Action, CauseClass, DiagnosisRule, HealthCheck, CandidateCause } from './protocol.js';
 
 /*
  * One service may be part of another, like the store behind a rate limiter. What is known of it then holds for its part of the whole
@@ -35,10 +35,10 @@ export const ruleWithin = <Whole, Part>(
   partOf: PartOf<Whole, Part>,
 ): DiagnosisRule<Whole> => ({
   ...rule,
-  suspects: (target, whole) => rule.suspects(target, partOf(whole)).map((suspect) => suspectWithin(suspect, partOf)),
+  suspects: (target, whole) => rule.suspects(target, partOf(whole)).map((suspect) => liftCandidate(suspect, partOf)),
 });
 
-const suspectWithin = <Whole, Part>(suspect: Suspect<Part>, partOf: PartOf<Whole, Part>): Suspect<Whole> => ({
+const liftCandidate = <Whole, Part>(suspect: CandidateCause<Part>, partOf: PartOf<Whole, Part>): CandidateCause<Whole> => ({
   ...suspect,
   assess: (facts) => suspect.assess({ ...facts, picture: partOf(facts.picture) }),
 });

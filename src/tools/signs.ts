@@ -1,6 +1,6 @@
 import type { HttpCall } from '../domain/diagnosis/query.js';
 import { addressOf } from '../subject/address.js';
-import type { Answer, Assessment, DiagnosisRule, Facts, Sign, Subject, Suspect } from '../subject/protocol.js';
+import type { Answer, Assessment, DiagnosisRule, Facts, Sign, Subject, CandidateCause } from '../subject/protocol.js';
 import { ALERTMANAGER, alertsIn, askAlerts } from './alertmanager.js';
 import { PROMETHEUS, promQuery, valuesIn } from './prometheus.js';
 
@@ -78,7 +78,7 @@ function lookFor(
 /** Escapes text for use in a regular expression inside a PromQL string. */
 const inPattern = (text: string): string => text.replaceAll(/[.[\]]/g, '\\\\$&');
 
-const decidedBy = <P>(suspect: Suspect<P>, looked: readonly Looked[]): Suspect<P> => ({
+const decidedBy = <P>(suspect: CandidateCause<P>, looked: readonly Looked[]): CandidateCause<P> => ({
   ...suspect,
   looks: [...suspect.looks, ...looked.map(({ call }) => call)],
   assess: (facts) => {

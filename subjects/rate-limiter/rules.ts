@@ -9,8 +9,8 @@ import { RULES as OF_REDIS, RULES_VERSION as REDIS_VERSION } from '../redis/rule
 import { refuted, supported } from '../shared/verdicts/assessment.js';
 import { answering, isCacheFull } from './picture/look-up.js';
 import type { LimiterState } from './picture.js';
-import { nodeSuspects } from './rules/node-suspects.js';
-import { serviceSuspects } from './rules/service-suspects.js';
+import { listNodeCandidates } from './rules/node-suspects.js';
+import { listServiceCandidates } from './rules/service-suspects.js';
 
 type Rule = DiagnosisRule<LimiterState>;
 
@@ -22,7 +22,7 @@ const targetOf = (violations: readonly Violation[], name: string): Target | null
 const nodeSilent: Rule = {
   name: 'limiter-silent',
   matches: (violations) => targetOf(violations, 'node-answers'),
-  suspects: nodeSuspects,
+  suspects: listNodeCandidates,
 };
 
 /** Diagnoses keys that never expire. There is no repair, because only a person can tell who owns the keys. */
@@ -63,7 +63,7 @@ const seenByClients: Rule = {
     // Commands that were slow in the last few minutes may not explain the current slowness.
     const isExplained = answering(picture).some(({ said }) => isCacheFull(said));
     const slow = primary && !isExplained ? ofRedis('slow', primary.name, picture) : [];
-    return [...serviceSuspects(picture), ...slow];
+    return [...listServiceCandidates(picture), ...slow];
   },
 };
 

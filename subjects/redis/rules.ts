@@ -4,14 +4,14 @@ import type { Violation } from '../../src/domain/monitor/violation.js';
 import type { DiagnosisRule } from '../../src/subject/protocol.js';
 import type { RedisState } from './picture.js';
 import {
-  clientSuspects,
-  diskSuspects,
-  replicationSuspects,
-  slowSuspects,
-  writeSuspects,
+  listClientCandidates,
+  listDiskCandidates,
+  listReplicationCandidates,
+  listSlowCommandCandidates,
+  listWriteCandidates,
 } from './rules/data-suspects.js';
-import { nodeSuspects } from './rules/node-suspects.js';
-import { slotSuspects } from './rules/slot-suspects.js';
+import { listNodeCandidates } from './rules/node-suspects.js';
+import { listSlotCandidates } from './rules/slot-suspects.js';
 
 type Rule = DiagnosisRule<RedisState>;
 
@@ -23,13 +23,13 @@ const rule = (name: string, invariants: readonly string[], suspects: Rule['suspe
 
 /** The diagnosis rules. The first match is used. */
 export const RULES: readonly Rule[] = [
-  rule('node-silent', ['answers', 'has-primary'], nodeSuspects),
-  rule('slots-uncovered', ['slots-covered'], slotSuspects),
-  rule('writes-refused', ['takes-writes', 'keeps-keys'], writeSuspects),
-  rule('clients-refused', ['takes-clients'], clientSuspects),
-  rule('replication-broken', ['syncs-once', 'replicates'], replicationSuspects),
-  rule('cannot-save', ['persists'], diskSuspects),
-  rule('slow', ['answers-quick'], slowSuspects),
+  rule('node-silent', ['answers', 'has-primary'], listNodeCandidates),
+  rule('slots-uncovered', ['slots-covered'], listSlotCandidates),
+  rule('writes-refused', ['takes-writes', 'keeps-keys'], listWriteCandidates),
+  rule('clients-refused', ['takes-clients'], listClientCandidates),
+  rule('replication-broken', ['syncs-once', 'replicates'], listReplicationCandidates),
+  rule('cannot-save', ['persists'], listDiskCandidates),
+  rule('slow', ['answers-quick'], listSlowCommandCandidates),
 ];
 
 /** Changes whenever a rule, a query or a confidence value changes. */

@@ -1,19 +1,19 @@
 import type { Target } from '../../src/domain/ids.js';
 import { factOf } from '../../src/domain/monitor/reading.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
-import type { DiagnosisRule, Suspect } from '../../src/subject/protocol.js';
+import type { DiagnosisRule, CandidateCause } from '../../src/subject/protocol.js';
 import { doesAnswer, storeNamed, timesOf } from './picture/look-up.js';
 import { membersInQuorum, pdMajority } from './picture/pd-quorum.js';
 import { deafMs, isDrained, mostBlamed, serviceOf, slowRiseOf } from './picture/trends.js';
 import type { TikvState } from './picture.js';
 import { fromOutside } from './rules/from-outside.js';
-import { orderSuspects } from './rules/order-suspects.js';
-import { memberSuspects, pdDataLost, pdStale } from './rules/pd-suspects.js';
-import { quorumLost, quorumSuspects } from './rules/quorum-suspects.js';
+import { listSchedulingCandidates } from './rules/order-suspects.js';
+import { listMemberCandidates, pdDataLost, pdStale } from './rules/pd-suspects.js';
+import { quorumLost, listQuorumCandidates } from './rules/quorum-suspects.js';
 import { diskFull } from './rules/serving-suspects.js';
-import { storeSuspects } from './rules/store-suspects.js';
-import { togetherSuspects } from './rules/together-suspects.js';
-import { upstreamSuspects } from './rules/upstream-suspects.js';
+import { listStoreCandidates } from './rules/store-suspects.js';
+import { listClusterWideCandidates } from './rules/together-suspects.js';
+import { listUpstreamCandidates } from './rules/upstream-suspects.js';
 
 type Rule = DiagnosisRule<TikvState>;
 
@@ -26,7 +26,7 @@ const together: Rule = {
     )
       ? 'cluster'
       : null,
-  suspects: togetherSuspects,
+  suspects: listClusterWideCandidates,
 };
 
 /** One store does not serve. What PD alone says of a store is not believed while PD itself is in trouble. */
@@ -38,7 +38,7 @@ const storeTrouble: Rule = {
     if (deaf !== null) return deaf;
     return targetOf(violations, 'pd-quorum') === null ? targetOf(violations, 'store-up') : null;
   },
-  suspects: (store, picture) => [...storeSuspects(store, picture), pdStale()],
+  suspects: (store, picture) => [...listStoreCandidates(store, picture), pdStale()],
 };
 
 /** PD itself is in trouble. */
@@ -49,7 +49,7 @@ const pdTrouble: Rule = {
     targetOf(violations, 'pd-quorum') ??
     targetOf(violations, 'pd-leader') ??
     targetOf(violations, 'pd-members'),
-  suspects: (target, picture) => (target === 'pd' ? groupSuspects(picture) : memberSuspects(target, picture)),
+  suspects: (target, picture) => (target === 'pd' ? listPdGroupCandidates(picture) : listMemberCandidates(target, picture)),
 };
 
 /**
@@ -65,7 +65,7 @@ const slowStore: Rule = {
     targetOf(violations, 'leaders-fast') ??
     failingWithSpace(violations),
   suspects: (target, picture) => [
-    ...storeSuspects(mostBlamed(picture) ?? (target === 'cluster' ? slowest(picture) : null) ?? target, picture),
+    ...listStoreCandidates(mostBlamed(picture) ?? (target === 'cluster' ? slowest(picture) : null) ?? target, picture),
     pdStale(),
   ],
 };
@@ -90,8 +90,8 @@ const movedLeaders: Rule = {
     targetOf(violations, 'leaders-stay') ??
     targetOf(violations, 'orders-as-shipped'),
   suspects: (target, picture) => [
-    ...orderSuspects(picture),
-    ...(storeNamed(picture, target) ? storeSuspects(target, picture) : upstreamSuspects(picture)),
+    ...listSchedulingCandidates(picture),
+    ...(storeNamed(picture, target) ? listStoreCandidates(target, picture) : listUpstreamCandidates(picture)),
     pdStale(),
   ],
 };
@@ -117,8 +117,8 @@ const symptomsOnly: Rule = {
     violations.length > 0 && violations.every(({ target }) => target === null) ? 'cluster' : null,
   suspects: (_, picture) => {
     const store = outstanding(picture);
-    if (store === null) return [...orderSuspects(picture), ...upstreamSuspects(picture), pdStale()];
-    return [...storeSuspects(store, picture), ...(isOver(picture, store) ? [] : orderSuspects(picture)), pdStale()];
+    if (store === null) return [...listSchedulingCandidates(picture), ...listUpstreamCandidates(picture), pdStale()];
+    return [...listStoreCandidates(store, picture), ...(isOver(picture, store) ? [] : listSchedulingCandidates(picture)), pdStale()];
   },
 };
 
@@ -142,12 +142,12 @@ function targetOf(violations: readonly Violation[], invariant: string): Target |
 }
 
 /** Without a quorum the members' ends are its reason, not rivals of it. */
-function groupSuspects(picture: TikvState): readonly Suspect<TikvState>[] {
+function listPdGroupCandidates(picture: TikvState): readonly CandidateCause<TikvState>[] {
   if (picture.vitals.clusterIdChange) return [pdDataLost()];
   const hasQuorum = membersInQuorum(picture).length >= pdMajority(picture).need;
-  if (!hasQuorum) return quorumSuspects(picture);
+  if (!hasQuorum) return listQuorumCandidates(picture);
   const deaf = picture.vitals.pd.filter(({ reach }) => reach.known && !doesAnswer(reach.value));
-  return [quorumLost(picture), ...deaf.flatMap(({ name }) => memberSuspects(name, picture))];
+  return [quorumLost(picture), ...deaf.flatMap(({ name }) => listMemberCandidates(name, picture))];
 }
 
 /** In the order in which signs are worth something: who ended, whose port is deaf, who is blamed, who waits for whom. */

@@ -37,7 +37,7 @@ function sinceWhen({ failed, good }: Broken, commits: readonly Commit[]): readon
   if (good === null) return [runs, `on ${tellCommit(since, first.run.by, commits)}; none of the runs before passed`];
   if (good.run.commit === since) return [runs, `${short(since)} had passed before: no change of the code broke it`];
   const suspects = good.run.commit ? between(commits, good.run.commit, since) : null;
-  const others = suspects && suspects.length > 1 ? few(suspects.map(tellSuspect), MOST_NAMES) : [];
+  const others = suspects && suspects.length > 1 ? few(suspects.map(formatCommit), MOST_NAMES) : [];
   return [
     runs,
     `since ${tellCommit(since, first.run.by, commits)}`,
@@ -51,12 +51,12 @@ const lastGood = (good: Told | null): string[] =>
 
 const short = (hash: string): string => hash.slice(0, 12);
 
-const tellSuspect = ({ hash, by, subject }: Commit): string =>
+const formatCommit = ({ hash, by, subject }: Commit): string =>
   `${short(hash)}${by ? ` by ${by}` : ''}${subject ? `: ${subject}` : ''}`;
 
 function tellCommit(hash: string, by: string | null, commits: readonly Commit[]): string {
   const known = commits.find((commit) => isSame(commit.hash, hash));
-  return tellSuspect({ hash, by: known?.by ?? by, subject: known?.subject ?? '' });
+  return formatCommit({ hash, by: known?.by ?? by, subject: known?.subject ?? '' });
 }
 
 /** Returns the recommended next step for a group. */

@@ -1,18 +1,18 @@
 import type { Digest } from '../../domain/diagnosis/digest.js';
 import type { HypothesisUpdate } from '../../domain/diagnosis/hypothesis.js';
 import type { EvidenceId } from '../../domain/ids.js';
-import type { Assessment, Facts, Suspect } from '../../subject/protocol.js';
+import type { Assessment, Facts, CandidateCause } from '../../subject/protocol.js';
 
 /** A candidate cause and its assessment. */
 export interface Judged<P> {
-  readonly suspect: Suspect<P>;
+  readonly suspect: CandidateCause<P>;
   readonly assessment: Assessment;
 }
 
 /** All candidate causes of a rule, in the rule's order. */
 export type Board<P> = readonly Judged<P>[];
 
-export function assess<P>(suspects: readonly Suspect<P>[], facts: Facts<P>): Board<P> {
+export function assess<P>(suspects: readonly CandidateCause<P>[], facts: Facts<P>): Board<P> {
   return suspects.map((suspect) => ({ suspect, assessment: suspect.assess(facts) }));
 }
 

@@ -1,5 +1,5 @@
 import type { Violation } from '../../domain/monitor/violation.js';
-import type { Subject, Suspect } from '../../subject/protocol.js';
+import type { Subject, CandidateCause } from '../../subject/protocol.js';
 import type { Board } from './board.js';
 import { TELLS_APART } from './decide.js';
 import { looksOf } from './looks.js';
@@ -16,10 +16,10 @@ export type Cures = Partial<Pick<Subject<never>, 'upstream'>> & {
  * `null` if no candidate has that class.
  */
 export function expectedFirst<P>(
-  suspects: readonly Suspect<P>[],
+  suspects: readonly CandidateCause<P>[],
   expects: string,
   { actions = [], upstream = [] }: Cures,
-): readonly Suspect<P>[] | null {
+): readonly CandidateCause<P>[] | null {
   const expected = suspects.filter(({ cause }) => cause.class === expects);
   if (expected.length === 0) return null;
   const moving = new Set(actions.flatMap(({ name, capacity }) => (capacity === 'always' ? [name] : [])));
@@ -65,7 +65,7 @@ export function expectedLooks<P>(
     picture,
     expects,
   }: { readonly violations: readonly Violation[]; readonly picture: P; readonly expects: string },
-): readonly Suspect<P>['looks'][number][] | null {
+): readonly CandidateCause<P>['looks'][number][] | null {
   const followed = ruleThatMatches(subject.rules, violations);
   if (!followed) return null;
   const first = expectedFirst(followed.rule.suspects(followed.target, picture), expects, subject);

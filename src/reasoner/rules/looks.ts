@@ -2,13 +2,13 @@ import type { Digest } from '../../domain/diagnosis/digest.js';
 import { isNotAvailable } from '../../domain/diagnosis/evidence.js';
 import { MAX_CALLS_PER_LOOK, type NextStep } from '../../domain/diagnosis/next-step.js';
 import { type Call, callBytes } from '../../domain/diagnosis/query.js';
-import type { Suspect } from '../../subject/protocol.js';
+import type { CandidateCause } from '../../subject/protocol.js';
 import type { Board } from './board.js';
 import { asked } from './facts.js';
 import { hasActed } from './has-acted.js';
 
 /** Returns the queries of all candidate causes, without duplicates. */
-export function looksOf<P>(suspects: readonly Suspect<P>[]): readonly Call[] {
+export function looksOf<P>(suspects: readonly CandidateCause<P>[]): readonly Call[] {
   return [...new Map(suspects.flatMap(({ looks }) => looks).map((call) => [callBytes(call), call])).values()];
 }
 
@@ -47,7 +47,7 @@ function waitingForFacts(digest: Digest, calls: readonly Call[]): NextStep | nul
 }
 
 /** Reruns one candidate's queries. Returns `null` if the remaining turns are reserved for finishing the ticket. */
-export function lookAgain<P>(digest: Digest, suspect: Suspect<P>, why: string): NextStep | null {
+export function lookAgain<P>(digest: Digest, suspect: CandidateCause<P>, why: string): NextStep | null {
   return hasTurnsToSpare(digest) && suspect.looks.length > 0 ? look(suspect.looks, why) : null;
 }
 

@@ -1,5 +1,5 @@
 import type { Instant, Target } from '../../../src/domain/ids.js';
-import type { Assessment, Cure, Facts, Suspect } from '../../../src/subject/protocol.js';
+import type { Assessment, Cure, Facts, CandidateCause } from '../../../src/subject/protocol.js';
 import {
   assessCutOff,
   assessDead,
@@ -17,16 +17,16 @@ import type { LimiterState } from '../picture.js';
 import { processOf } from '../processes.js';
 
 type LimiterFacts = Facts<LimiterState>;
-type LimiterSuspect = Suspect<LimiterState>;
+type LimiterCandidate = CandidateCause<LimiterState>;
 
 /** Lists the mutually exclusive reasons why a node may not be responding, most likely first. */
-export function nodeSuspects(node: Target): readonly LimiterSuspect[] {
+export function listNodeCandidates(node: Target): readonly LimiterCandidate[] {
   const { status, log } = processOf(node);
   const suspect = (
     name: string,
     claim: string,
     assess: (facts: NodeFacts, at: Instant) => Assessment,
-  ): LimiterSuspect => ({
+  ): LimiterCandidate => ({
     ...{ cause: { class: name, target: node }, claim, looks: [status] },
     assess: (facts) => assess(factsOf(facts, node), facts.picture.at),
   });

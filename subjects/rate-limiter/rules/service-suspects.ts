@@ -1,16 +1,16 @@
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import type { EvidenceId } from '../../../src/domain/ids.js';
-import type { Assessment, Cure, Facts, Suspect } from '../../../src/subject/protocol.js';
+import type { Assessment, Cure, Facts, CandidateCause } from '../../../src/subject/protocol.js';
 import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
 import { answering, changedLimits, changeWords, isCacheFull, isClockOff } from '../picture/look-up.js';
 import type { LimiterState } from '../picture.js';
 import { askLimits, askNode } from '../services.js';
 
 type LimiterFacts = Facts<LimiterState>;
-type LimiterSuspect = Suspect<LimiterState>;
+type LimiterCandidate = CandidateCause<LimiterState>;
 
 /** Lists the causes that can affect clients while all nodes and Redis are healthy. */
-export const serviceSuspects = (picture: LimiterState): readonly LimiterSuspect[] => [
+export const listServiceCandidates = (picture: LimiterState): readonly LimiterCandidate[] => [
   limitsChanged,
   cacheBroken(picture),
   clockOff(picture),
@@ -19,7 +19,7 @@ export const serviceSuspects = (picture: LimiterState): readonly LimiterSuspect[
 
 const WHOLE = 'cluster';
 
-const limitsChanged: LimiterSuspect = {
+const limitsChanged: LimiterCandidate = {
   cause: { class: 'limits-changed', target: WHOLE },
   claim: 'somebody changed a limit while the service ran',
   looks: [askLimits()],
@@ -53,7 +53,7 @@ function isInTrouble({ clients }: LimiterState, changed: string): boolean {
  * The candidate cause that caches are full. It looks like a shortage of nodes, but each added node would also query
  * Redis.
  */
-function cacheBroken(picture: LimiterState): LimiterSuspect {
+function cacheBroken(picture: LimiterState): LimiterCandidate {
   const looks = asked(picture);
   const full = answering(picture).filter(({ said }) => isCacheFull(said));
   return {
@@ -88,7 +88,7 @@ function loadWords(picture: LimiterState): string {
   return `Redis is asked about ${Math.min(100, Math.round((100 * redisCalls) / Math.max(1, calls)))} of 100 calls`;
 }
 
-function clockOff(picture: LimiterState): LimiterSuspect {
+function clockOff(picture: LimiterState): LimiterCandidate {
   const looks = asked(picture);
   const off = answering(picture).find(({ said }) => isClockOff(said));
   return {
@@ -108,7 +108,7 @@ function clockOff(picture: LimiterState): LimiterSuspect {
 }
 
 /** The obvious explanation for a slow service. It is considered only if nothing else is delaying the nodes. */
-function tooFewNodes(picture: LimiterState): LimiterSuspect {
+function tooFewNodes(picture: LimiterState): LimiterCandidate {
   const looks = asked(picture);
   return {
     cause: { class: 'too-few-nodes', target: WHOLE },

@@ -1,6 +1,6 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { Assessment, Suspect } from '../../../src/subject/protocol.js';
+import type { Assessment, CandidateCause } from '../../../src/subject/protocol.js';
 import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
 import { redisCall } from '../commands.js';
@@ -13,10 +13,10 @@ import { processOf } from '../processes.js';
 import { citationOf, logOf, type RedisFacts } from './answers.js';
 import { putBack } from './cures.js';
 
-type RedisSuspect = Suspect<RedisState>;
+type RedisCandidate = CandidateCause<RedisState>;
 
 /** Lists the candidate causes for a server that rejects writes or evicts keys unintentionally. */
-export const writeSuspects = (name: Target, picture: RedisState): readonly RedisSuspect[] => [
+export const listWriteCandidates = (name: Target, picture: RedisState): readonly RedisCandidate[] => [
   ...changedSettings(name, picture, [
     'maxmemory',
     'maxmemory-policy',
@@ -36,9 +36,9 @@ export const writeSuspects = (name: Target, picture: RedisState): readonly Redis
   diskRefuses(name),
 ];
 
-export const diskSuspects = (name: Target): readonly RedisSuspect[] => [diskRefuses(name)];
+export const listDiskCandidates = (name: Target): readonly RedisCandidate[] => [diskRefuses(name)];
 
-const diskRefuses = (name: Target): RedisSuspect =>
+const diskRefuses = (name: Target): RedisCandidate =>
   ofServer({ cause: 'disk-refuses', target: name, section: 'persistence' }, (server) => {
     const { isRdbFailing = false, isAofFailing = false } = lastInfo(server)?.persistence ?? {};
     const what = isRdbFailing ? 'its last snapshot failed' : 'it cannot write its log of changes';
@@ -46,7 +46,7 @@ const diskRefuses = (name: Target): RedisSuspect =>
   });
 
 /** Lists the candidate causes for a server that rejects new clients. */
-export const clientSuspects = (name: Target, picture: RedisState): readonly RedisSuspect[] => [
+export const listClientCandidates = (name: Target, picture: RedisState): readonly RedisCandidate[] => [
   ...changedSettings(name, picture, ['maxclients']),
   ofServer({ cause: 'clients-full', target: name, section: 'clients' }, (server) => {
     const { connected = 0, max = null } = lastInfo(server)?.clients ?? {};
@@ -58,7 +58,7 @@ export const clientSuspects = (name: Target, picture: RedisState): readonly Redi
  * Lists the candidate causes for a replica that is not replicating or keeps repeating full syncs. The sync counts and
  * the relevant settings come from its primary.
  */
-export function replicationSuspects(name: Target, picture: RedisState): readonly RedisSuspect[] {
+export function listReplicationCandidates(name: Target, picture: RedisState): readonly RedisCandidate[] {
   const primary = primariesOf(picture, serverNamed(picture, name)?.set ?? name)[0]?.name ?? name;
   const { log } = processOf(picture, name);
   const resyncs = ofServer({ cause: 'resync-loop', target: name, by: primary, section: 'stats' }, (server) => {
@@ -105,7 +105,7 @@ interface Teller {
 function ofServer(
   { cause: name, target, by = target, section }: Teller,
   signOf: (server: Server) => Sign,
-): RedisSuspect {
+): RedisCandidate {
   const ask = redisCall(by, 'INFO', section);
   return {
     cause: { class: name, target },
@@ -149,10 +149,10 @@ const changedSettings = (
   name: Target,
   picture: RedisState,
   settings: readonly SettingName[],
-): readonly RedisSuspect[] =>
+): readonly RedisCandidate[] =>
   (serverNamed(picture, name)?.changes ?? [])
     .filter((change) => settings.includes(change.name))
-    .map((change): RedisSuspect => {
+    .map((change): RedisCandidate => {
       const target = settingTarget({ name }, change.name);
       const ask = redisCall(name, 'CONFIG', 'GET', change.name);
       return {
@@ -175,7 +175,7 @@ const changedSettings = (
 const SLOW_MICROS = 50_000;
 const LATELY_S = 600;
 
-export function slowSuspects(name: Target): readonly RedisSuspect[] {
+export function listSlowCommandCandidates(name: Target): readonly RedisCandidate[] {
   const ask: HttpCall = redisCall(name, 'SLOWLOG', 'GET', '32');
   return [
     {

@@ -1,6 +1,6 @@
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { Assessment, Suspect } from '../../../src/subject/protocol.js';
+import type { Assessment, CandidateCause } from '../../../src/subject/protocol.js';
 import { assessCutOff, assessDead, assessFrozen, assessStopped } from '../../shared/processes/assess.js';
 import { crashWords } from '../../shared/processes/relapse.js';
 import { statusWords } from '../../shared/processes/status.js';
@@ -15,12 +15,12 @@ import { processOf } from '../processes.js';
 import { citationOf, factsOf, logOf, type RedisFacts } from './answers.js';
 import { resume, start, takeOver } from './cures.js';
 
-type RedisSuspect = Suspect<RedisState>;
+type RedisCandidate = CandidateCause<RedisState>;
 
 /** Lists the mutually exclusive reasons why a server or Sentinel may not be responding, most likely first. */
-export function nodeSuspects(node: Target, picture: RedisState): readonly RedisSuspect[] {
+export function listNodeCandidates(node: Target, picture: RedisState): readonly RedisCandidate[] {
   const { status, log } = processOf(picture, node);
-  const suspect = (name: CauseName, claim: string, assess: RedisSuspect['assess']): RedisSuspect => ({
+  const suspect = (name: CauseName, claim: string, assess: RedisCandidate['assess']): RedisCandidate => ({
     ...{ cause: { class: name, target: node }, claim, looks: [status, redisCall(node, 'PING')] },
     assess: (facts) => fromOutside(facts, node, name, assess(facts)),
   });
@@ -74,7 +74,7 @@ function inItsTurn({ picture }: RedisFacts, node: Target, assessed: Assessment):
   return why ? supported(0.7, `${assessed.because}; ${why}`, grounds) : assessed;
 }
 
-function primaryLost(node: Target, picture: RedisState): RedisSuspect {
+function primaryLost(node: Target, picture: RedisState): RedisCandidate {
   const set = serverNamed(picture, node)?.set ?? node;
   const sentinel = picture.sentinels.find(
     (one) => one.watched.known && one.watched.value.some((seen) => seen.set === set),

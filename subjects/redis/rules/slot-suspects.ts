@@ -1,17 +1,17 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Suspect } from '../../../src/subject/protocol.js';
+import type { CandidateCause } from '../../../src/subject/protocol.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
 import { redisCall } from '../commands.js';
 import { doesAnswer, isSilent } from '../picture/look-up.js';
 import type { RedisState } from '../picture.js';
 import { citationOf } from './answers.js';
-import { nodeSuspects } from './node-suspects.js';
+import { listNodeCandidates } from './node-suspects.js';
 
 /** Lists the candidate causes for slots without an owner. Usually their server and all its replicas are down. */
-export function slotSuspects(target: Target, picture: RedisState): readonly Suspect<RedisState>[] {
+export function listSlotCandidates(target: Target, picture: RedisState): readonly CandidateCause<RedisState>[] {
   const asked = picture.servers.find(doesAnswer)?.name ?? target;
   const ask = redisCall(asked, 'CLUSTER', 'INFO');
-  const lost: Suspect<RedisState> = {
+  const lost: CandidateCause<RedisState> = {
     cause: { class: 'slots-lost', target },
     claim: 'slots of the cluster have no owner, although nobody is gone',
     looks: [ask],
@@ -26,5 +26,5 @@ export function slotSuspects(target: Target, picture: RedisState): readonly Susp
       return supported(0.85, `nobody was given ${uncoveredSlots} slots`, { for: grounds });
     },
   };
-  return target === 'cluster' ? [lost] : [...nodeSuspects(target, picture), lost];
+  return target === 'cluster' ? [lost] : [...listNodeCandidates(target, picture), lost];
 }

@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Assessment, Facts, Suspect } from '../../../src/subject/protocol.js';
+import type { Assessment, Facts, CandidateCause } from '../../../src/subject/protocol.js';
 import { crashWords } from '../../shared/processes/relapse.js';
 import { statusWords } from '../../shared/processes/status.js';
 import type { Told } from '../../shared/processes/told.js';
@@ -29,7 +29,7 @@ const MESSAGE = /\[(?:FATAL|ERROR)\] \[[^\]]*\] \[("(?:[^"\\]|\\.)*"|[^\]]*)\]/;
 const MOST_SAID = 200;
 
 /** Started again it would only die again: a person has to change what ends it. */
-export function crashLoop(node: Target, picture: TikvState): Suspect<TikvState> {
+export function crashLoop(node: Target, picture: TikvState): CandidateCause<TikvState> {
   const { status, log } = processOf(picture, node);
   const settings = settingsOf(picture, node);
   return {

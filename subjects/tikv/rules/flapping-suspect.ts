@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Assessment, Facts, Suspect } from '../../../src/subject/protocol.js';
+import type { Assessment, Facts, CandidateCause } from '../../../src/subject/protocol.js';
 import {
   errorsIn,
   holdsAfterS,
@@ -22,7 +22,7 @@ export const flappingLinkOf = (picture: TikvState, node: Target): UnsteadyLink |
   hostStateOf(picture, node)?.links.find(isFlapping);
 
 /** The host of a node loses its network again and again. What takes the interface down there is looked for only then. */
-export function linkFlapping({ node, host, sudo }: Service, picture: TikvState): Suspect<TikvState> {
+export function linkFlapping({ node, host, sudo }: Service, picture: TikvState): CandidateCause<TikvState> {
   const look = askHostState({ host, sudo }, PROGRAMS);
   const origin = askWhoResets(host);
   const isFound = flappingLinkOf(picture, node) !== undefined;

@@ -1,5 +1,5 @@
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
-import type { DiagnosisRule, Suspect } from '../../../src/subject/protocol.js';
+import type { DiagnosisRule, CandidateCause } from '../../../src/subject/protocol.js';
 import { refuted } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
 import { reachOf } from '../picture/look-up.js';
@@ -23,7 +23,7 @@ const LISTENS: readonly CauseName[] = [
   'grpc-paused',
 ];
 
-const withoutHost = (suspect: Suspect<TikvState>): Suspect<TikvState> => ({
+const withoutHost = (suspect: CandidateCause<TikvState>): CandidateCause<TikvState> => ({
   ...suspect,
   assess: (facts) => {
     const assessed = suspect.assess(facts);

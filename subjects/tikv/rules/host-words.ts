@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Assessment, Facts, Suspect } from '../../../src/subject/protocol.js';
+import type { Assessment, Facts, CandidateCause } from '../../../src/subject/protocol.js';
 import { refuted, supported, tooEarly } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
 import { witnessOf } from '../picture/look-up.js';
@@ -7,7 +7,7 @@ import { cutsOf, type Waiting, waitingOf, waitingWords, wayOf, wayWords } from '
 import type { TikvState } from '../picture.js';
 
 type TikvFacts = Facts<TikvState>;
-type TikvSuspect = Suspect<TikvState>;
+type TikvCandidate = CandidateCause<TikvState>;
 
 /** All of them make a store late or silent while its process runs. */
 const ALIKE: readonly CauseName[] = [
@@ -24,7 +24,7 @@ const ALIKE: readonly CauseName[] = [
  * What the kernels of the hosts measured decides between causes that look alike from outside: who waits for a processor, whose packets
  * are late, lost or sent in vain. Where they do not tell, the signs from outside have to do.
  */
-export const withHostWords = (store: Target, suspects: readonly TikvSuspect[]): readonly TikvSuspect[] =>
+export const withHostWords = (store: Target, suspects: readonly TikvCandidate[]): readonly TikvCandidate[] =>
   suspects.map((suspect) =>
     ALIKE.some((name) => name === suspect.cause.class)
       ? { ...suspect, assess: (facts) => assessByHosts({ facts, store, suspect }) }
@@ -34,7 +34,7 @@ export const withHostWords = (store: Target, suspects: readonly TikvSuspect[]): 
 interface Question {
   readonly facts: TikvFacts;
   readonly store: Target;
-  readonly suspect: TikvSuspect;
+  readonly suspect: TikvCandidate;
 }
 
 function assessByHosts({ facts, store, suspect }: Question): Assessment {

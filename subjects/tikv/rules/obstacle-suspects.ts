@@ -1,6 +1,6 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { Cure, Suspect } from '../../../src/subject/protocol.js';
+import type { Cure, CandidateCause } from '../../../src/subject/protocol.js';
 import { askHostState, askNft, askWhoFilters } from '../../shared/host-diagnostics/state.js';
 import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
 import { targetOf } from '../actions/obstacles.js';
@@ -19,7 +19,7 @@ import type { TikvState } from '../picture.js';
 import { PROGRAMS } from '../processes.js';
 import { flappingLinkOf, linkFlapping, mayFlap } from './flapping-suspect.js';
 
-type TikvSuspect = Suspect<TikvState>;
+type TikvCandidate = CandidateCause<TikvState>;
 
 /** What such an obstacle looks like from outside. */
 const LIKE_ONE: readonly CauseName[] = ['link-loss', 'peer-link-loss', 'link-slow', 'cpu-starved', 'grpc-paused'];
@@ -28,8 +28,8 @@ const LIKE_ONE: readonly CauseName[] = ['link-loss', 'peer-link-loss', 'link-slo
 export function withObstacles(
   store: Target,
   picture: TikvState,
-  suspects: readonly TikvSuspect[],
-): readonly TikvSuspect[] {
+  suspects: readonly TikvCandidate[],
+): readonly TikvCandidate[] {
   const node = whereObstructed(picture, store);
   const unit = picture.units?.find((one) => one.node === node);
   if (!unit || !picture.hosts) return suspects;
@@ -37,8 +37,8 @@ export function withObstacles(
   const { obstacles } = checkObstacles(picture, node, 'packet-filter');
   const isOfNft = obstacles.some(({ removal }) => removal?.remove.startsWith('nft '));
   return [
-    suspectFor('packet-filter', { store, node, picture, look: isOfNft ? askNft(unit) : look }),
-    suspectFor('slow-queue', { store, node, picture, look }),
+    buildHostFaultCandidate('packet-filter', { store, node, picture, look: isOfNft ? askNft(unit) : look }),
+    buildHostFaultCandidate('slow-queue', { store, node, picture, look }),
     linkFlapping(unit, picture),
     ...suspects.map((suspect) =>
       LIKE_ONE.some((name) => name === suspect.cause.class) ? unless(look, { store, node, suspect }) : suspect,
@@ -52,8 +52,8 @@ const LIKE_FLAPPING: readonly CauseName[] = LIKE_ONE.filter((name) => name !== '
 /** Refuted while something on that host explains it, and open while its link may go again. */
 const unless = (
   look: ShellCall,
-  { store, node, suspect }: { readonly store: Target; readonly node: Target; readonly suspect: TikvSuspect },
-): TikvSuspect => ({
+  { store, node, suspect }: { readonly store: Target; readonly node: Target; readonly suspect: TikvCandidate },
+): TikvCandidate => ({
   ...suspect,
   assess(facts) {
     const assessed = suspect.assess(facts);
@@ -101,7 +101,7 @@ interface Place {
   readonly look: ShellCall;
 }
 
-function suspectFor(kind: ObstacleKind, { store, node, picture, look }: Place): TikvSuspect {
+function buildHostFaultCandidate(kind: ObstacleKind, { store, node, picture, look }: Place): TikvCandidate {
   const { what, decides } = WORDS[kind];
   const found = listForRepair(picture, { store, node, kind });
   const isRule = kind === 'packet-filter' && found.length > 0;

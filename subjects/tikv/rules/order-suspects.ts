@@ -1,4 +1,4 @@
-import type { Assessment, Cure, Facts, Suspect } from '../../../src/subject/protocol.js';
+import type { Assessment, Cure, Facts, CandidateCause } from '../../../src/subject/protocol.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import { IMPORT_WORDS, isImportLike } from '../picture/maintenance.js';
 import { brakesIn, brakeWords, forgottenSchedulers } from '../picture/orders.js';
@@ -10,10 +10,10 @@ import { citationOf } from './answers.js';
 import { brakeSteps, removals } from './order-cures.js';
 
 type TikvFacts = Facts<TikvState>;
-type TikvSuspect = Suspect<TikvState>;
+type TikvCandidate = CandidateCause<TikvState>;
 
 /** What somebody told PD to do or not to do; nothing is broken then, and PD's own answer says so. */
-export function orderSuspects(picture: TikvState): readonly TikvSuspect[] {
+export function listSchedulingCandidates(picture: TikvState): readonly TikvCandidate[] {
   const [foreign, brakes] = [cureOfForeign(picture), cureOfBrakes(picture)];
   return [
     {

@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Assessment, Facts, Suspect } from '../../../src/subject/protocol.js';
+import type { Assessment, Facts, CandidateCause } from '../../../src/subject/protocol.js';
 import {
   assessDead,
   assessFrozen,
@@ -19,10 +19,10 @@ import { crashLoop } from './crash-loop.js';
 import { resume, startMember } from './cures.js';
 
 type TikvFacts = Facts<TikvState>;
-type TikvSuspect = Suspect<TikvState>;
+type TikvCandidate = CandidateCause<TikvState>;
 
 /** PD's own memory as the culprit: a new leader knows no store. Time cures it. */
-export function pdStale(): TikvSuspect {
+export function pdStale(): TikvCandidate {
   return {
     cause: { class: 'pd-stale', target: 'pd' },
     claim: 'a new PD leader does not know the stores yet',
@@ -43,7 +43,7 @@ function assessStale(facts: TikvFacts): Assessment {
 }
 
 /** There is no automatic repair: only a person can tell lost data from a cluster that was replaced on purpose. */
-export const pdDataLost = (): TikvSuspect => ({
+export const pdDataLost = (): TikvCandidate => ({
   cause: { class: 'pd-data-lost', target: 'pd' },
   claim: 'PD has lost its data, or belongs to another cluster',
   looks: [askPdMembers()],
@@ -60,7 +60,7 @@ const RECOVERY_ADVICE =
   "If the cluster was replaced on purpose, delete its file in subjects/ under Medic's home and restart Medic";
 
 /** One member is gone while the others serve. */
-export function memberSuspects(member: Target, picture: TikvState): readonly TikvSuspect[] {
+export function listMemberCandidates(member: Target, picture: TikvState): readonly TikvCandidate[] {
   const { status } = processOf(picture, member);
   return [
     {
@@ -83,7 +83,7 @@ export function memberSuspects(member: Target, picture: TikvState): readonly Tik
   ];
 }
 
-export function memberStopped(member: Target, picture: TikvState): TikvSuspect {
+export function memberStopped(member: Target, picture: TikvState): TikvCandidate {
   return {
     cause: { class: 'stopped-by-request', target: member },
     claim: `somebody stopped ${member} on purpose`,

@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Assessment, Cure, Facts, Suspect } from '../../../src/subject/protocol.js';
+import type { Assessment, Cure, Facts, CandidateCause } from '../../../src/subject/protocol.js';
 import { crashWords } from '../../shared/processes/relapse.js';
 import { type ProcessStatus, statusWords } from '../../shared/processes/status.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
@@ -13,18 +13,18 @@ import { lastWords } from './crash-loop.js';
 import { bringBack } from './cures.js';
 import { memberStopped } from './pd-suspects.js';
 
-type TikvSuspect = Suspect<TikvState>;
+type TikvCandidate = CandidateCause<TikvState>;
 
 /**
  * Too few members are left to agree: everything that PD says is old, and nothing can be changed through it. Its only
  * rival is that somebody took the members away on purpose, which the host knows.
  */
-export const quorumSuspects = (picture: TikvState): readonly TikvSuspect[] => [
+export const listQuorumCandidates = (picture: TikvState): readonly TikvCandidate[] => [
   quorumLost(picture),
   ...comesBack(picture).map((member) => memberStopped(member, picture)),
 ];
 
-export function quorumLost(picture: TikvState): TikvSuspect {
+export function quorumLost(picture: TikvState): TikvCandidate {
   const members = picture.vitals.pd.map(({ name }) => name);
   const cure = cureOf(picture);
   return {

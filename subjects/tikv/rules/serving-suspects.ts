@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Assessment, Facts, Suspect } from '../../../src/subject/protocol.js';
+import type { Assessment, Facts, CandidateCause } from '../../../src/subject/protocol.js';
 import { askForStrays } from '../../shared/host-diagnostics/state.js';
 import { ageWords } from '../../shared/verdicts/age.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
@@ -19,10 +19,10 @@ import { moveAside, takeBack } from './cures.js';
 import { isYoung, youthOf } from './youth.js';
 
 type TikvFacts = Facts<TikvState>;
-type TikvSuspect = Suspect<TikvState>;
+type TikvCandidate = CandidateCause<TikvState>;
 
 /** A store runs and answers, but not those whom it is there for. PD goes on calling it Up. */
-export function grpcPaused(store: Target, picture: TikvState): TikvSuspect {
+export function grpcPaused(store: Target, picture: TikvState): TikvCandidate {
   return {
     cause: { class: 'grpc-paused', target: store },
     claim: `${store} takes no connections of clients and peers`,
@@ -63,7 +63,7 @@ function assessPaused(facts: TikvFacts, store: Target): Assessment {
  * Somebody takes it out. Whether that is a mistake only a person knows, so bringing it back is for policy to allow; once
  * its last region has left it is too late.
  */
-export function storeOffline(store: Target, picture: TikvState): TikvSuspect {
+export function storeOffline(store: Target, picture: TikvState): TikvCandidate {
   const look = askPdAboutStore(idInPd(picture, store));
   const pd = storeNamed(picture, store)?.pd;
   // Who is dead stays away: the removal is what gives its regions their copies back.
@@ -104,7 +104,7 @@ const leftBehindWords = (
   `PD calls ${store} ${state}, silent for ${ageWords(silentMs ?? 0)}, and it holds nothing: its host was taken away and PD was not ` +
   `told. Once nobody wants it back, take it out of PD (${deletion(id)})`;
 
-export function diskFull(store: Target, picture: TikvState): TikvSuspect {
+export function diskFull(store: Target, picture: TikvState): TikvCandidate {
   const look = askPdAboutStore(idInPd(picture, store));
   const host = hostWithFullVolume(picture, store);
   const strays = straysOf(picture, store);

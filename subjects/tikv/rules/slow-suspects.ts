@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Assessment, Facts, Suspect } from '../../../src/subject/protocol.js';
+import type { Assessment, Facts, CandidateCause } from '../../../src/subject/protocol.js';
 import { ageWords } from '../../shared/verdicts/age.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import { ageIn, doesAnswer, storeNamed, timesOf } from '../picture/look-up.js';
@@ -20,7 +20,7 @@ import { askPdAboutStore, askStatusPort } from '../services.js';
 import { toldByHost, toldByPort } from './answers.js';
 
 type TikvFacts = Facts<TikvState>;
-type TikvSuspect = Suspect<TikvState>;
+type TikvCandidate = CandidateCause<TikvState>;
 
 /** What decides between kinds of network trouble. */
 export const HOST_NETWORK = 'on the host: `ss -ti` (rtt, retransmits, Send-Q), `iptables -S`, `tc -s qdisc`';
@@ -28,11 +28,11 @@ const HOST_CPU = 'on the host: nr_throttled of `cpu.stat`, the load of the machi
 const HOST_DISK = 'on the host: the latency of the disk (`iostat -x`)';
 
 /** What makes a store slow without ending it. PD's and the peers' scores come with heartbeats, so they need a while. */
-export function slowSuspects(store: Target, picture: TikvState): readonly TikvSuspect[] {
+export function listSlowStoreCandidates(store: Target, picture: TikvState): readonly TikvCandidate[] {
   const pd = storeNamed(picture, store)?.pd;
   const id = pd?.known ? (pd.value?.id ?? null) : null;
   const looks = [processOf(picture, store).status, askStatusPort(store), askPdAboutStore(id)];
-  const suspect = (name: string, claim: string, assess: (sight: Sight) => Assessment): TikvSuspect => ({
+  const suspect = (name: string, claim: string, assess: (sight: Sight) => Assessment): TikvCandidate => ({
     cause: { class: name, target: store },
     claim,
     looks,

@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { isUnavailable } from '../../../src/domain/monitor/reading.js';
-import type { Assessment, Facts, Suspect } from '../../../src/subject/protocol.js';
+import type { Assessment, Facts, CandidateCause } from '../../../src/subject/protocol.js';
 import { crashWords } from '../../shared/processes/relapse.js';
 import { type ProcessStatus, statusWords } from '../../shared/processes/status.js';
 import type { Told } from '../../shared/processes/told.js';
@@ -22,11 +22,11 @@ import { resume } from './cures.js';
 import { withHostWords } from './host-words.js';
 import { withObstacles } from './obstacle-suspects.js';
 import { grpcPaused, storeOffline } from './serving-suspects.js';
-import { HOST_NETWORK, slowSuspects } from './slow-suspects.js';
+import { HOST_NETWORK, listSlowStoreCandidates } from './slow-suspects.js';
 import { isYoung, youthOf } from './youth.js';
 
 type TikvFacts = Facts<TikvState>;
-type TikvSuspect = Suspect<TikvState>;
+type TikvCandidate = CandidateCause<TikvState>;
 
 const cause = (name: CauseName, target: Target) => ({ class: name, target });
 
@@ -34,7 +34,7 @@ const cause = (name: CauseName, target: Target) => ({ class: name, target });
  * Everything that keeps one store from serving, the likeliest first. They exclude each other. A process that the host
  * shows ended or stopped cannot be slow, so then nothing else is asked.
  */
-export function storeSuspects(store: Target, picture: TikvState): readonly TikvSuspect[] {
+export function listStoreCandidates(store: Target, picture: TikvState): readonly TikvCandidate[] {
   const found = storeNamed(picture, store);
   if (found && isGoneForGood(picture, found)) return [storeOffline(store, picture)];
   const witness = storeNamed(picture, store)?.witness;
@@ -45,7 +45,7 @@ export function storeSuspects(store: Target, picture: TikvState): readonly TikvS
     stoppedByRequest(store, picture),
     processFrozen(store, picture),
     linkLoss(store, picture),
-    ...(isOver ? [] : [storeOffline(store, picture), grpcPaused(store, picture), ...slowSuspects(store, picture)]),
+    ...(isOver ? [] : [storeOffline(store, picture), grpcPaused(store, picture), ...listSlowStoreCandidates(store, picture)]),
   ];
   return withObstacles(store, picture, withHostWords(store, suspects));
 }
@@ -57,7 +57,7 @@ function isGoneForGood(picture: TikvState, store: Store): boolean {
   return isUnavailable(store.witness) && (isRemoved || isLeftBehind(picture, store));
 }
 
-function processDead(store: Target, picture: TikvState): TikvSuspect {
+function processDead(store: Target, picture: TikvState): TikvCandidate {
   const { status, log } = processOf(picture, store);
   return {
     cause: cause('process-dead', store),
@@ -94,7 +94,7 @@ function assessDead(facts: TikvFacts, store: Target): Assessment {
   });
 }
 
-function stoppedByRequest(store: Target, picture: TikvState): TikvSuspect {
+function stoppedByRequest(store: Target, picture: TikvState): TikvCandidate {
   return {
     cause: cause('stopped-by-request', store),
     claim: `somebody stopped ${store} on purpose`,
@@ -114,7 +114,7 @@ function stoppedByRequest(store: Target, picture: TikvState): TikvSuspect {
   };
 }
 
-function processFrozen(store: Target, picture: TikvState): TikvSuspect {
+function processFrozen(store: Target, picture: TikvState): TikvCandidate {
   return {
     cause: cause('process-frozen', store),
     claim: `the process of ${store} is there but does not run`,
@@ -156,7 +156,7 @@ function assessFrozen(facts: TikvFacts, store: Target): Assessment {
   });
 }
 
-function linkLoss(store: Target, picture: TikvState): TikvSuspect {
+function linkLoss(store: Target, picture: TikvState): TikvCandidate {
   return {
     cause: cause('link-loss', store),
     claim: `${store} runs but is cut off`,

@@ -1,4 +1,4 @@
-import type { Assessment, Facts, Suspect } from '../../../src/subject/protocol.js';
+import type { Assessment, Facts, CandidateCause } from '../../../src/subject/protocol.js';
 import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
 import { doesAnswer } from '../picture/look-up.js';
 import { pdOpinionOf } from '../picture/pd-opinion.js';
@@ -10,7 +10,7 @@ import { pdStale } from './pd-suspects.js';
 type TikvFacts = Facts<TikvState>;
 
 /** Most stores at once: no store is the cause, but what they share. */
-export const togetherSuspects = (): readonly Suspect<TikvState>[] => [
+export const listClusterWideCandidates = (): readonly CandidateCause<TikvState>[] => [
   {
     cause: { class: 'pd-stale', target: 'cluster' },
     claim: 'PD does not take the heartbeats of its stores',

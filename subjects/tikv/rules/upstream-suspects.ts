@@ -1,4 +1,4 @@
-import type { Assessment, Facts, Suspect } from '../../../src/subject/protocol.js';
+import type { Assessment, Facts, CandidateCause } from '../../../src/subject/protocol.js';
 import { type ProcessStatus, statusWords } from '../../shared/processes/status.js';
 import type { Told } from '../../shared/processes/told.js';
 import { open, refuted } from '../../shared/verdicts/assessment.js';
@@ -15,7 +15,7 @@ type TikvFacts = Facts<TikvState>;
  * What makes leaders and replicas uneven or few anywhere: looked into for the whole cluster, by one question to PD and, where
  * one host has all nodes, one to it, before an order to PD is changed. A store that turns out to be hit has a ticket of its own.
  */
-export function upstreamSuspects(picture: TikvState): readonly Suspect<TikvState>[] {
+export function listUpstreamCandidates(picture: TikvState): readonly CandidateCause<TikvState>[] {
   const host = askOneHost(picture);
   const looks = [...(host ? [host] : []), askPdForStores()];
   const suspect = (name: CauseName, claim: string, assess: (facts: TikvFacts) => Assessment) => ({

@@ -6,7 +6,7 @@ import { MedicError } from '../../../src/domain/errors.js';
 import { type EvidenceId, evidenceId, instant, ticketId } from '../../../src/domain/ids.js';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
 import { createRulesReasoner, type RuleSet } from '../../../src/reasoner/rules.js';
-import type { Assessment, DiagnosisRule, Suspect } from '../../../src/subject/protocol.js';
+import type { Assessment, DiagnosisRule, CandidateCause } from '../../../src/subject/protocol.js';
 import { firstAttempt } from '../../support/first-attempt.js';
 
 /** A subject of two lamps, to show that the engine knows no TiKV. */
@@ -28,7 +28,7 @@ const dark: Violation = {
 
 type Says = Partial<Assessment> & Pick<Assessment, 'status'>;
 
-function suspect(name: string, says: Says, more: Partial<Suspect<Lamps>> = {}): Suspect<Lamps> {
+function suspect(name: string, says: Says, more: Partial<CandidateCause<Lamps>> = {}): CandidateCause<Lamps> {
   return {
     cause: { class: name, target: 'lamp-1' },
     claim: `lamp-1: ${name}`,
@@ -55,7 +55,7 @@ const { wouldHaveRefuted, ...PLAN } = CURE;
 const supported = { status: 'supported' } as const;
 const refuted = { status: 'refuted', confidence: 0.02, for: [], against: [evidenceId(2)] } as const;
 
-function engine(...suspects: readonly Suspect<Lamps>[]) {
+function engine(...suspects: readonly CandidateCause<Lamps>[]) {
   const rule: DiagnosisRule<Lamps> = {
     name: 'dark',
     matches: (violations) => violations[0]?.target ?? null,

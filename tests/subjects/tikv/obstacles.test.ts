@@ -6,7 +6,7 @@ import { CAUSES } from '../../../subjects/tikv/causes.js';
 import { summaryOf } from '../../../subjects/tikv/picture/summary.js';
 import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { PROGRAMS } from '../../../subjects/tikv/processes.js';
-import { storeSuspects } from '../../../subjects/tikv/rules/store-suspects.js';
+import { listStoreCandidates } from '../../../subjects/tikv/rules/store-suspects.js';
 import { RULES } from '../../../subjects/tikv/rules.js';
 import { fact, healthy, pdStore, secondsAgo, withStore } from './pictures.js';
 import { board } from './rule-board.js';
@@ -200,7 +200,7 @@ describe('a setting by which a store ends at each start', () => {
   const looping = healthyBut(`${FILE}\n${FILE}:LimitNOFILE=20`);
 
   it('is put back to what the unit says, and can be let in again', () => {
-    const [suspect] = storeSuspects('tikv-2', looping).filter(({ cause }) => cause.class === 'crash-loop');
+    const [suspect] = listStoreCandidates('tikv-2', looping).filter(({ cause }) => cause.class === 'crash-loop');
     const target = `tikv-2 ${FILE}`;
     expect(suspect?.cure?.steps).toEqual([{ kind: 'action', action: 'put-back-setting', target }]);
     const action = actionNamed('put-back-setting');
@@ -216,7 +216,7 @@ describe('a setting by which a store ends at each start', () => {
 
   it('is no other than one that changed lately', () => {
     const old = healthyBut(`${FILE}:LimitNOFILE=20`);
-    const [suspect] = storeSuspects('tikv-2', old).filter(({ cause }) => cause.class === 'crash-loop');
+    const [suspect] = listStoreCandidates('tikv-2', old).filter(({ cause }) => cause.class === 'crash-loop');
     expect(suspect?.cure).toBeUndefined();
   });
 });

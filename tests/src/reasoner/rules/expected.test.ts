@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { describeCall } from '../../../../src/domain/diagnosis/query.js';
 import type { Violation } from '../../../../src/domain/monitor/violation.js';
 import { expectedLooks, lookedInto } from '../../../../src/reasoner/rules/expected.js';
-import type { Assessment, Suspect } from '../../../../src/subject/protocol.js';
+import type { Assessment, CandidateCause } from '../../../../src/subject/protocol.js';
 import { TIKV } from '../../../../subjects/tikv/subject.js';
 import { healthy, justKilled } from '../../../subjects/tikv/pictures.js';
 
@@ -50,7 +50,7 @@ function paused() {
 }
 
 describe('the expected cause', () => {
-  const suspect = (name: string) => ({ cause: { class: name, target: 'a' }, looks: [] }) as unknown as Suspect<unknown>;
+  const suspect = (name: string) => ({ cause: { class: name, target: 'a' }, looks: [] }) as unknown as CandidateCause<unknown>;
   const board = (...standing: readonly (readonly [string, Assessment['status'], number?])[]) =>
     standing.map(([name, status, confidence = 0.5]) => ({
       suspect: suspect(name),
