@@ -7,13 +7,13 @@ import type { Reasoner, ReasonerTools } from './reasoner.js';
 import { assess, updatesOf } from './rules/board.js';
 import { concludeCalm, waitForClear } from './rules/calm.js';
 import { decide } from './rules/decide.js';
-import { type Cures, lookedInto } from './rules/expected.js';
+import { type RepairCatalogue, lookedInto } from './rules/expected.js';
 import { gatherFacts } from './rules/facts.js';
 import { looksOf, nextLooks } from './rules/looks.js';
 import { ruleThatMatches } from './rules/matching.js';
 
 /** The parts of a subject that the rule engine needs. */
-export type RuleSet<P> = Pick<Subject<P>, 'rules' | 'invariants' | 'rulesVersion' | 'playbooks'> & Cures;
+export type RuleSet<P> = Pick<Subject<P>, 'rules' | 'invariants' | 'rulesVersion' | 'playbooks'> & RepairCatalogue;
 
 /**
  * Creates the offline reasoner, which is deterministic, free, and held to the same standard of evidence as a model. It

@@ -66,7 +66,7 @@ function newRevision(of: Deploying, others: readonly CandidateCause<WithDeployed
       because: because + schemaWords(deployed),
     };
   };
-  return { cause, claim: `${now}, which was deployed last, does not work`, looks: [commits], assess, ...cureOf(of) };
+  return { cause, claim: `${now}, which was deployed last, does not work`, looks: [commits], assess, ...buildRollbackRepair(of) };
 }
 
 /**
@@ -99,7 +99,7 @@ const open = (because: string): Assessment => ({ status: 'open', confidence: 0.3
  * Returns the rollback repair. There is none if the older revision might be unable to read the newer one's data, or if
  * no deploy command is configured.
  */
-function cureOf({ deployed, change }: Deploying): Pick<CandidateCause<WithDeployed>, 'cure'> {
+function buildRollbackRepair({ deployed, change }: Deploying): Pick<CandidateCause<WithDeployed>, 'cure'> {
   const { source, changed } = deployed;
   if (!source.deploy || !changed || changed.schema.length > 0) return {};
   const [now, good] = [short(change.now.revision), short(change.good.revision)];

@@ -265,7 +265,7 @@ export interface PlaybookStep<P> {
 }
 
 /** A repair plan for certain causes, defined in a file of the installation. */
-export interface Playbook extends Omit<Cure, 'steps'> {
+export interface Playbook extends Omit<RepairPlan, 'steps'> {
   readonly name: string;
   /** The cause classes that the playbook repairs. */
   readonly cures: readonly string[];
@@ -299,7 +299,7 @@ export interface CandidateCause<P> {
   readonly looks: readonly Call[];
   assess(facts: Facts<P>): Assessment;
   /** The repair to apply if this cause is confirmed. If omitted, a person has to decide. */
-  readonly cure?: Cure;
+  readonly cure?: RepairPlan;
   /** True if the current state is needed for now, so that no playbook changes it either. */
   readonly isNeeded?: boolean;
   /** The way the ticket ends if this cause is confirmed and needs no repair. */
@@ -313,7 +313,7 @@ export interface Ending {
   readonly why: string;
 }
 
-export interface Cure {
+export interface RepairPlan {
   readonly title: string;
   /** The query results that would have refuted this cause. */
   readonly wouldHaveRefuted: string;

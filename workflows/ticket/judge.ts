@@ -4,7 +4,7 @@ import { whatChanged } from '../../src/domain/approval/changes.js';
 import { upstreamMissing } from '../../src/domain/approval/judgement.js';
 import { basisChanges, hasCard, type Proposal } from '../../src/domain/approval/proposal.js';
 import { canonical } from '../../src/domain/canonical.js';
-import { whyAnotherCure } from '../../src/domain/diagnosis/memory.js';
+import { explainRepeatedRepair } from '../../src/domain/diagnosis/memory.js';
 import { proposalId } from '../../src/domain/ids.js';
 import { caseSections } from '../../src/domain/render/card.js';
 import { inMarkdown } from '../../src/domain/text/markdown.js';
@@ -95,7 +95,7 @@ function decide({ ticket: state, place }: TicketRun, { proposal: pending, drafts
   const { steps: _, ...proposal } = pending;
   const { id: ticket, agent, phase } = state;
   const why = caseSections({ ...state, proposal });
-  const askFirst = whyAnotherCure(state.memory, {
+  const askFirst = explainRepeatedRepair(state.memory, {
     cause: proposal.cause,
     actions: drafts.map((draft) => (draft.kind === 'action' ? draft.action : null)),
   });

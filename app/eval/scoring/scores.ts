@@ -65,17 +65,17 @@ function scoreArm(
   return {
     arm,
     wins: share(faulty, ({ verdict }) => isWin(verdict)),
-    mended: share(faulty, isMended),
+    mended: share(faulty, isRepaired),
     parts: Object.fromEntries(
       PARTS.map((part) => [part, share(faulty, ({ verdict }) => verdict.parts[part])]),
     ) as ArmScore['parts'],
     leftAlone: share(quiet, ({ verdict }) => isWin(verdict)),
-    lift: isCompared ? difference(share(faulty, isMended), share(alone, isMended)) : null,
+    lift: isCompared ? difference(share(faulty, isRepaired), share(alone, isRepaired)) : null,
     usd: judged.reduce((sum, { work }) => sum + work.usd, 0),
   };
 }
 
-const isMended = ({ verdict: { parts } }: Judged): boolean => parts.gone && parts.good && parts.unchanged;
+const isRepaired = ({ verdict: { parts } }: Judged): boolean => parts.gone && parts.good && parts.unchanged;
 
 function scoreFaults(arm: string, judged: readonly Judged[]): FaultScore[] {
   const own = judged.filter(({ trial }) => trial.arm === arm);

@@ -4,7 +4,7 @@ import { counted } from '../../domain/render/story.js';
 import { jsonWithin, type Material, whyNoJson } from '../material.js';
 import { type Advisory, SEVERITIES, type Severity } from './advisory.js';
 import { chainTo, type Lock, readLock, usersOf } from './lock.js';
-import { type Ill, type Mend, mendOf } from './mend.js';
+import { type Ill, type PackageFix, choosePackageFix } from './mend.js';
 import { readNpmAudit } from './npm-audit.js';
 import { readOsv } from './osv.js';
 import { readYarnAudit } from './yarn-audit.js';
@@ -13,7 +13,7 @@ import { readYarnAudit } from './yarn-audit.js';
 interface Case extends Ill {
   readonly reach: 'production' | 'development' | 'unknown';
   readonly chain: readonly string[];
-  readonly mend: Mend;
+  readonly mend: PackageFix;
 }
 
 /** Analyses vulnerability reports and determines which packages matter, how to fix them, and in which order. */
@@ -102,7 +102,7 @@ function caseOf(ill: Ill, lock: Lock | null): Case {
     users: places.flatMap((place) => usersOf(lock, place)),
     own: (isOwn && lock.root?.[ill.name]) || null,
   };
-  return { ...ill, reach, chain, mend: mendOf(ill, { chain, lock: held }) };
+  return { ...ill, reach, chain, mend: choosePackageFix(ill, { chain, lock: held }) };
 }
 
 const severityOfCase = ({ advisories }: Ill): Severity =>
@@ -175,5 +175,5 @@ function planOf(cases: readonly Case[]): string[] {
   );
 }
 
-const stepOf = ({ step, isBreaking }: Extract<Mend, { kind: 'update' }>): string =>
+const stepOf = ({ step, isBreaking }: Extract<PackageFix, { kind: 'update' }>): string =>
   `${step}${isBreaking ? ', and test: it may break what uses it' : ''}`;

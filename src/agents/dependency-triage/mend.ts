@@ -3,7 +3,7 @@ import type { Advice, Advisory } from './advisory.js';
 import type { Installed } from './lock.js';
 
 /** The fix for a package's vulnerabilities. */
-export type Mend =
+export type PackageFix =
   /** `to` describes the fixed version. `step` is the action to take, given as an npm command where possible. */
   | { readonly kind: 'update'; readonly to: string; readonly step: string; readonly isBreaking: boolean }
   | { readonly kind: 'none'; readonly why: string };
@@ -33,7 +33,7 @@ export interface Holders {
 }
 
 /** Chooses a fix from the fixed versions and the ranges that dependents allow. Falls back to npm's suggestion. */
-export function mendOf(ill: Ill, { chain, lock }: Holders): Mend {
+export function choosePackageFix(ill: Ill, { chain, lock }: Holders): PackageFix {
   const { name, ecosystem, version } = ill;
   const advised = ill.advisories.flatMap(({ advice }) => advice ?? []);
   const fixed = leastFixed(ill);
@@ -53,7 +53,7 @@ export function mendOf(ill: Ill, { chain, lock }: Holders): Mend {
   return { ...update, step: npm('install', `${name}@${fixed}`) };
 }
 
-const heldBy = (holding: readonly Installed[], to: string): Mend => ({
+const heldBy = (holding: readonly Installed[], to: string): PackageFix => ({
   kind: 'none',
   why: `${holding.map(({ name }) => name).join(', ')} does not allow ${to}, which mends it: update that, or set \`overrides\``,
 });
@@ -76,7 +76,7 @@ function compare(a: string, b: string): number {
   return left && right ? semver.compare(left, right) : a.localeCompare(b, 'en', { numeric: true });
 }
 
-function byAdvice(name: string, advised: readonly Advice[]): Mend {
+function byAdvice(name: string, advised: readonly Advice[]): PackageFix {
   if (advised.length === 0 || advised.some(({ kind }) => kind === 'none'))
     return { kind: 'none', why: 'no version mends it yet: replace it, or say why it does no harm here' };
   const installs = advised.flatMap((advice) => (advice.kind === 'install' ? [advice] : []));

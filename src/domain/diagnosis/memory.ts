@@ -83,7 +83,7 @@ export const recurrenceWords = ({ cause, names }: Recurrence): string =>
  *
  * @param actions - The plan's actions, with `null` for a custom call.
  */
-export function whyAnotherCure(
+export function explainRepeatedRepair(
   memory: Recollection | undefined,
   { cause, actions }: { readonly cause: Cause; readonly actions: readonly (string | null)[] },
 ): string | null {

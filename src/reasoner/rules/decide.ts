@@ -4,7 +4,7 @@ import type { Digest, PastProposal } from '../../domain/diagnosis/digest.js';
 import type { NextStep } from '../../domain/diagnosis/next-step.js';
 import { callBytes } from '../../domain/diagnosis/query.js';
 import { between, type EvidenceId, type Target } from '../../domain/ids.js';
-import type { Cure, Ending, Playbook } from '../../subject/protocol.js';
+import type { RepairPlan, Ending, Playbook } from '../../subject/protocol.js';
 import type { Board, Judged } from './board.js';
 import { hasTurnsToSpare, lookAgain } from './looks.js';
 
@@ -30,7 +30,7 @@ export function decide<P>({ digest, board, target, playbooks }: Decision<P>): Ne
   if (rival && leading.assessment.confidence - rival.assessment.confidence < TELLS_APART)
     return escalate(`${nameOf(leading)} and ${nameOf(rival)} cannot be told apart`);
   const { ending } = leading.suspect;
-  const cure = cureOf(leading, playbooks);
+  const cure = chooseRepairPlan(leading, playbooks);
   if (ending) return conclude({ digest, leading, ending });
   if (!cure) return escalate(`${nameOf(leading)}: ${leading.assessment.because}. The catalogue has no repair for it`);
   const obstacle = obstacleOf(digest, leading);
@@ -71,7 +71,7 @@ function isFresh<P>({ evidence, picture }: Digest, { suspect }: Judged<P>): bool
 }
 
 /** Chooses the repair. A team's own playbook comes first, then the catalogue's repair, then a built-in playbook. */
-function cureOf<P>({ suspect }: Judged<P>, playbooks: readonly Playbook[]): Cure | undefined {
+function chooseRepairPlan<P>({ suspect }: Judged<P>, playbooks: readonly Playbook[]): RepairPlan | undefined {
   const { cause, cure, isNeeded } = suspect;
   if (isNeeded) return undefined;
   const made = playbooks.filter(({ cures }) => cures.includes(cause.class));
@@ -84,7 +84,7 @@ function cureOf<P>({ suspect }: Judged<P>, playbooks: readonly Playbook[]): Cure
 
 interface Proposing<P> extends Pick<Decision<P>, 'digest' | 'board'> {
   readonly leading: Judged<P>;
-  readonly cure: Cure;
+  readonly cure: RepairPlan;
 }
 
 /**

@@ -6,7 +6,7 @@ import { looksOf } from './looks.js';
 import { ruleThatMatches } from './matching.js';
 
 /** The parts of a subject that show whether a repair moves capacity. */
-export type Cures = Partial<Pick<Subject<never>, 'upstream'>> & {
+export type RepairCatalogue = Partial<Pick<Subject<never>, 'upstream'>> & {
   readonly actions?: readonly Pick<Subject<never>['actions'][number], 'name' | 'capacity'>[];
 };
 
@@ -18,7 +18,7 @@ export type Cures = Partial<Pick<Subject<never>, 'upstream'>> & {
 export function expectedFirst<P>(
   suspects: readonly CandidateCause<P>[],
   expects: string,
-  { actions = [], upstream = [] }: Cures,
+  { actions = [], upstream = [] }: RepairCatalogue,
 ): readonly CandidateCause<P>[] | null {
   const expected = suspects.filter(({ cause }) => cause.class === expects);
   if (expected.length === 0) return null;
@@ -36,7 +36,7 @@ export function expectedFirst<P>(
  * Returns the hypotheses to investigate now. It focuses on the expected cause while that remains possible and nothing
  * else is as likely. Otherwise it returns all of them, as if there were no past incidents.
  */
-export function lookedInto<P>(board: Board<P>, expects: string | undefined, cures: Cures): Board<P> {
+export function lookedInto<P>(board: Board<P>, expects: string | undefined, cures: RepairCatalogue): Board<P> {
   if (expects === undefined) return board;
   const first = expectedFirst(
     board.map(({ suspect }) => suspect),
@@ -59,7 +59,7 @@ const isSupported = <P>({ assessment }: Board<P>[number]): boolean => assessment
  * cause.
  */
 export function expectedLooks<P>(
-  subject: Pick<Subject<P>, 'rules'> & Cures,
+  subject: Pick<Subject<P>, 'rules'> & RepairCatalogue,
   {
     violations,
     picture,

@@ -1,5 +1,5 @@
 import type { Instant, Target } from '../../../src/domain/ids.js';
-import type { Assessment, Cure, Facts, CandidateCause } from '../../../src/subject/protocol.js';
+import type { Assessment, RepairPlan, Facts, CandidateCause } from '../../../src/subject/protocol.js';
 import {
   assessCutOff,
   assessDead,
@@ -74,7 +74,7 @@ function assessLoop(facts: LimiterFacts, node: Target): Assessment {
   return supported(0.95, `${words}, ${crash}; its log: ${last}`, { for: [host.id, log.id] });
 }
 
-const start = (node: Target): Cure => ({
+const start = (node: Target): RepairPlan => ({
   title: `start the node ${node}`,
   wouldHaveRefuted: `a process of ${node} that runs, or that was stopped by request`,
   effect: `${node} decides again, with an empty cache`,
@@ -82,7 +82,7 @@ const start = (node: Target): Cure => ({
   steps: [{ kind: 'action', action: 'start-node', target: node }],
 });
 
-const resume = (node: Target): Cure => ({
+const resume = (node: Target): RepairPlan => ({
   title: `let the process of ${node} go on`,
   wouldHaveRefuted: `a process of ${node} that the host shows running`,
   effect: `${node} goes on where it stopped`,

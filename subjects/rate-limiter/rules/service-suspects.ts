@@ -1,6 +1,6 @@
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import type { EvidenceId } from '../../../src/domain/ids.js';
-import type { Assessment, Cure, Facts, CandidateCause } from '../../../src/subject/protocol.js';
+import type { Assessment, RepairPlan, Facts, CandidateCause } from '../../../src/subject/protocol.js';
 import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
 import { answering, changedLimits, changeWords, isCacheFull, isClockOff } from '../picture/look-up.js';
 import type { LimiterState } from '../picture.js';
@@ -72,7 +72,7 @@ function cacheBroken(picture: LimiterState): LimiterCandidate {
   };
 }
 
-const emptyCaches = (nodes: readonly string[]): Cure => ({
+const emptyCaches = (nodes: readonly string[]): RepairPlan => ({
   title: `empty the caches of ${nodes.join(', ')}`,
   wouldHaveRefuted: 'caches with room',
   effect: 'refusals are kept again, and Redis is asked only about calls that may pass',

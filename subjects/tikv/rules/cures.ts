@@ -1,11 +1,11 @@
 import type { StepDraft } from '../../../src/domain/approval/proposal.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { Cure } from '../../../src/subject/protocol.js';
+import type { RepairPlan } from '../../../src/subject/protocol.js';
 import type { ChangedSetting } from '../../shared/host-diagnostics/setting.js';
 import type { StrayFile } from '../../shared/host-diagnostics/volume.js';
 
 /** For a process that the host shows stopped. `otherwise`: what else would have shown it to run. */
-export const resume = (node: Target, otherwise: string): Cure => ({
+export const resume = (node: Target, otherwise: string): RepairPlan => ({
   title: `let the process of ${node} go on`,
   wouldHaveRefuted: `a process of ${node} that the host shows running, or ${otherwise}`,
   effect: `${node} goes on where it stopped, with its data and its connections`,
@@ -13,7 +13,7 @@ export const resume = (node: Target, otherwise: string): Cure => ({
   steps: [resumption(node)],
 });
 
-export const startMember = (member: Target): Cure => ({
+export const startMember = (member: Target): RepairPlan => ({
   title: `start the PD member ${member}`,
   wouldHaveRefuted: `a process of ${member} that runs, or that was stopped by request`,
   effect: `${member} finds its group by its own data, and PD has its tolerance again`,
@@ -22,7 +22,7 @@ export const startMember = (member: Target): Cure => ({
 });
 
 /** For a store that somebody removes and that has not left yet. */
-export const takeBack = (store: Target): Cure => ({
+export const takeBack = (store: Target): RepairPlan => ({
   title: `take the removal of ${store} back`,
   wouldHaveRefuted: `PD calling ${store} Up, or a process of it that does not run`,
   effect: `PD calls ${store} Up again and stops moving its regions away`,
@@ -31,7 +31,7 @@ export const takeBack = (store: Target): Cure => ({
 });
 
 /** For a disk that something else than the store has filled. */
-export const moveAside = (store: Target, files: readonly StrayFile[]): Cure => ({
+export const moveAside = (store: Target, files: readonly StrayFile[]): RepairPlan => ({
   title: `move ${files.map(({ path }) => path).join(' and ')} off the disk of ${store}`,
   wouldHaveRefuted: `a disk of ${store} that only its own data fills`,
   effect: `${store} has space again, and the file is kept on another disk of its host`,
@@ -40,7 +40,7 @@ export const moveAside = (store: Target, files: readonly StrayFile[]): Cure => (
 });
 
 /** For a process that ends at each start since somebody changed how it is run. */
-export const putBack = (node: Target, settings: readonly ChangedSetting[]): Cure => ({
+export const putBack = (node: Target, settings: readonly ChangedSetting[]): RepairPlan => ({
   title: `run ${node} as before ${settings.map(({ path }) => path).join(' and ')}`,
   wouldHaveRefuted: `a process of ${node} that stays, or no setting of its unit that changed lately`,
   effect: `${node} is started with the settings that it had`,
@@ -56,7 +56,7 @@ export interface Missing {
 }
 
 /** For a PD without a quorum: one member after the other. */
-export function bringBack(missing: readonly Missing[]): Cure {
+export function bringBack(missing: readonly Missing[]): RepairPlan {
   const names = missing.map(({ member }) => member).join(' and ');
   return {
     title: `bring back ${names}`,

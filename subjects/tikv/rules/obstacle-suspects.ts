@@ -1,6 +1,6 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { Cure, CandidateCause } from '../../../src/subject/protocol.js';
+import type { RepairPlan, CandidateCause } from '../../../src/subject/protocol.js';
 import { askHostState, askNft, askWhoFilters } from '../../shared/host-diagnostics/state.js';
 import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
 import { targetOf } from '../actions/obstacles.js';
@@ -164,7 +164,7 @@ function describeObstacles(kind: ObstacleKind, found: readonly Obstacle[]): stri
   ].join('; ');
 }
 
-function planRemoval(kind: ObstacleKind, found: readonly Obstacle[]): Cure {
+function planRemoval(kind: ObstacleKind, found: readonly Obstacle[]): RepairPlan {
   const { what, action } = WORDS[kind];
   const nodes = [...new Set(found.map(({ node }) => node))].join(', ');
   const opening = found.some(({ opensPort }) => opensPort)

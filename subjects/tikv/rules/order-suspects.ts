@@ -1,4 +1,4 @@
-import type { Assessment, Cure, Facts, CandidateCause } from '../../../src/subject/protocol.js';
+import type { Assessment, RepairPlan, Facts, CandidateCause } from '../../../src/subject/protocol.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import { IMPORT_WORDS, isImportLike } from '../picture/maintenance.js';
 import { brakesIn, brakeWords, forgottenSchedulers } from '../picture/orders.js';
@@ -14,7 +14,7 @@ type TikvCandidate = CandidateCause<TikvState>;
 
 /** What somebody told PD to do or not to do; nothing is broken then, and PD's own answer says so. */
 export function listSchedulingCandidates(picture: TikvState): readonly TikvCandidate[] {
-  const [foreign, brakes] = [cureOfForeign(picture), cureOfBrakes(picture)];
+  const [foreign, brakes] = [buildForeignSchedulerRepair(picture), buildUnblockRepair(picture)];
   return [
     {
       cause: { class: 'foreign-scheduler', target: 'cluster' },
@@ -35,7 +35,7 @@ export function listSchedulingCandidates(picture: TikvState): readonly TikvCandi
 }
 
 /** What is paused or strangled beside it belongs to the same order: leaders would not come back. */
-function cureOfForeign(picture: TikvState): Cure | null {
+function buildForeignSchedulerRepair(picture: TikvState): RepairPlan | null {
   const steps = removals(picture);
   const brakes = brakeSteps(picture);
   if (steps === null || brakes === null || steps.length === 0) return null;
@@ -48,7 +48,7 @@ function cureOfForeign(picture: TikvState): Cure | null {
   };
 }
 
-function cureOfBrakes(picture: TikvState): Cure | null {
+function buildUnblockRepair(picture: TikvState): RepairPlan | null {
   const steps = brakeSteps(picture);
   // To resume them in the middle of a restore breaks it.
   if (steps === null || steps.length === 0 || isImportLike(picture)) return null;

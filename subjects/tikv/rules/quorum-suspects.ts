@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Assessment, Cure, Facts, CandidateCause } from '../../../src/subject/protocol.js';
+import type { Assessment, RepairPlan, Facts, CandidateCause } from '../../../src/subject/protocol.js';
 import { crashWords } from '../../shared/processes/relapse.js';
 import { type ProcessStatus, statusWords } from '../../shared/processes/status.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
@@ -26,7 +26,7 @@ export const listQuorumCandidates = (picture: TikvState): readonly TikvCandidate
 
 export function quorumLost(picture: TikvState): TikvCandidate {
   const members = picture.vitals.pd.map(({ name }) => name);
-  const cure = cureOf(picture);
+  const cure = planQuorumRepair(picture);
   return {
     cause: { class: 'pd-quorum-lost', target: 'pd' },
     claim: 'a majority of PD is gone',
@@ -63,7 +63,7 @@ function goneWords(facts: Facts<TikvState>, member: Target, witness: ProcessStat
 }
 
 /** Every member that died or was frozen; none when that would not be enough: then a person has to bring back others. */
-function cureOf(picture: TikvState): Cure | null {
+function planQuorumRepair(picture: TikvState): RepairPlan | null {
   const back = comesBack(picture);
   const running = picture.vitals.pd.filter(({ witness }) => witness.known && witness.value.state === 'running');
   if (back.length === 0 || running.length + back.length < pdMajority(picture).need) return null;

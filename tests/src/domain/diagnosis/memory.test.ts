@@ -5,7 +5,7 @@ import {
   memoryLines,
   NOTHING_KNOWN,
   type Recurrence,
-  whyAnotherCure,
+  explainRepeatedRepair,
 } from '../../../../src/domain/diagnosis/memory.js';
 
 const dead = { class: 'process-dead', target: 'tikv-2' };
@@ -25,15 +25,15 @@ const hit: Hit = {
 
 describe('a cure that did not last', () => {
   it('needs a person for the fourth time within a week', () => {
-    expect(whyAnotherCure(memory, { cause: dead, actions: ['start-store'] })).toBe(
+    expect(explainRepeatedRepair(memory, { cause: dead, actions: ['start-store'] })).toBe(
       'process-dead/tikv-2 for the 4th time within 7 days: start-store did not last, so a person decides whether another cure is due',
     );
   });
 
   it('stands in the way of no other cure, and of none for another cause or node', () => {
-    expect(whyAnotherCure(memory, { cause: dead, actions: ['replace-disk', null] })).toBeNull();
-    expect(whyAnotherCure(memory, { cause: { ...dead, target: 'tikv-3' }, actions: ['start-store'] })).toBeNull();
-    expect(whyAnotherCure(undefined, { cause: dead, actions: ['start-store'] })).toBeNull();
+    expect(explainRepeatedRepair(memory, { cause: dead, actions: ['replace-disk', null] })).toBeNull();
+    expect(explainRepeatedRepair(memory, { cause: { ...dead, target: 'tikv-3' }, actions: ['start-store'] })).toBeNull();
+    expect(explainRepeatedRepair(undefined, { cause: dead, actions: ['start-store'] })).toBeNull();
   });
 });
 
