@@ -9,17 +9,17 @@ import type { Outcome } from '../src/host/host.js';
 import type { HttpJournal } from '../src/host/http-journal.js';
 import { createJournal, type JournalKey, keyName } from '../src/host/journal.js';
 import { inverseBytes } from '../src/policy/basis.js';
-import { judgeStep, type StepJudgement } from '../src/policy/judge.js';
+import { evaluateStepPolicy, type StepEvaluation } from '../src/policy/judge.js';
 import type { ActActivities, ActInput, ActOutcome } from '../workflows/activity-contract.js';
 import { SHOWN_CHARACTERS, toAnswer, toOutcome } from './act-outcome.js';
 import { cancellation, stopIfCancelled } from './cancellation.js';
 import { beat } from './heartbeats.js';
 import { whyNot } from './permission.js';
 import { type SubjectContext, type SubjectContexts, getSubjectContext } from './room.js';
-import { judgeInputFor, onFreshFacts, type RulingDeps } from './ruling.js';
+import { buildPolicyInput, onFreshFacts, type PolicyDecisionDeps } from './ruling.js';
 import { currentRun, journalKey } from './run-id.js';
 
-export interface ActDeps extends RulingDeps {
+export interface ActDeps extends PolicyDecisionDeps {
   readonly rooms: SubjectContexts;
   /** Journal directory on each host. */
   readonly journalDir: string;
@@ -148,7 +148,7 @@ async function ruleAgain(
   input: ActInput,
 ): Promise<{ readonly basis: Basis; readonly forbidden: string | null }> {
   try {
-    const { ruling, basis } = await judgeAgain(deps, room, input);
+    const { ruling, basis } = await reevaluateStep(deps, room, input);
     return { basis, forbidden: await whyNot(deps, input, ruling) };
   } catch (error) {
     if (!(error instanceof MedicError)) throw error;
@@ -156,11 +156,11 @@ async function ruleAgain(
   }
 }
 
-function judgeAgain(deps: ActDeps, room: SubjectContext, input: ActInput): Promise<StepJudgement> {
+function reevaluateStep(deps: ActDeps, room: SubjectContext, input: ActInput): Promise<StepEvaluation> {
   const { plan: step, cause, agent } = input;
   const key = journalKey(currentRun(), input);
   const phase = input.undoes ? 'undoing' : 'remediating';
   return onFreshFacts(room, { now: deps.now, signal: cancellation() }, async (facts) =>
-    judgeStep(await judgeInputFor(deps, room, { step, phase, cause, agent, facts, key })),
+    evaluateStepPolicy(await buildPolicyInput(deps, room, { step, phase, cause, agent, facts, key })),
   );
 }

@@ -4,10 +4,10 @@ import { type Instant, instant, subjectOf } from '../src/domain/ids.js';
 import { needOf } from '../src/policy/authority.js';
 import { isEnough, type Scales, standing, type Weight, weigh, weighRequest } from '../src/policy/weigh.js';
 import type { Authorisation, AuthoriseActivities, AuthoriseInput } from '../workflows/activity-contract.js';
-import { matterOf, type RulingDeps } from './ruling.js';
+import { matterOf, type PolicyDecisionDeps } from './ruling.js';
 import { currentRun } from './run-id.js';
 
-export type AuthoriseDeps = Pick<RulingDeps, 'policy' | 'authority' | 'now'>;
+export type AuthoriseDeps = Pick<PolicyDecisionDeps, 'policy' | 'authority' | 'now'>;
 
 /**
  * Reason for repeating a request from an older Medic, whose approvals covered the commands but not all the facts shown

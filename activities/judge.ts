@@ -1,7 +1,7 @@
 import {
   type Inverse,
   type Proposal,
-  type RulingKind,
+  type PolicyDecisionKind,
   type Step,
   type StepDraft,
   worst,
@@ -11,20 +11,20 @@ import { actsOn, type TicketId } from '../src/domain/ids.js';
 import type { Phase } from '../src/domain/ticket/phases.js';
 import { needOf } from '../src/policy/authority.js';
 import { classify, type Rules } from '../src/policy/classify.js';
-import { judgeSteps } from '../src/policy/judge.js';
-import type { JudgeActivities, JudgeInput, Judgement } from '../workflows/activity-contract.js';
+import { evaluatePlanPolicy } from '../src/policy/judge.js';
+import type { PolicyActivities, PolicyEvaluationInput, PolicyEvaluation } from '../workflows/activity-contract.js';
 import { basisHashOf, withCard } from './basis-hash.js';
 import { cancellation } from './cancellation.js';
 import { upstreamOf } from './capacity.js';
 import { brokenIn } from './health.js';
 import { type SubjectContext, type SubjectContexts, getSubjectContext, rulesOf } from './room.js';
-import { type Facts, judgeInputFor, matterOf, onFreshFacts, type RulingDeps } from './ruling.js';
+import { type Facts, buildPolicyInput, matterOf, onFreshFacts, type PolicyDecisionDeps } from './ruling.js';
 import { currentRun } from './run-id.js';
 import { withTrial } from './trial.js';
 
-export interface JudgeDeps extends RulingDeps {
+export interface PolicyActivityDeps extends PolicyDecisionDeps {
   readonly rooms: SubjectContexts;
-  readonly onRuling: (kind: RulingKind) => void;
+  readonly onRuling: (kind: PolicyDecisionKind) => void;
   /** Values to redact wherever they appear. */
   readonly secrets: readonly string[];
 }
@@ -32,9 +32,9 @@ export interface JudgeDeps extends RulingDeps {
 /**
  * Creates the activity that expands drafts into steps and evaluates them against the current policy and fresh facts.
  */
-export function createJudge(deps: JudgeDeps): JudgeActivities {
+export function createPolicyActivities(deps: PolicyActivityDeps): PolicyActivities {
   return {
-    async judge(asked): Promise<Judgement> {
+    async judge(asked): Promise<PolicyEvaluation> {
       const room = getSubjectContext(deps.rooms, actsOn(asked));
       const input = { ...asked, drafts: asked.drafts.flatMap((draft) => stepsOfPlaybook(room, draft)) };
       const unknown = input.drafts.find((draft) => isUnknownAction(room, draft));
@@ -50,16 +50,16 @@ export function createJudge(deps: JudgeDeps): JudgeActivities {
 }
 
 async function rule(
-  deps: JudgeDeps,
+  deps: PolicyActivityDeps,
   room: SubjectContext,
-  { ticket, agent, phase, proposal, drafts, why = [], askFirst }: JudgeInput,
+  { ticket, agent, phase, proposal, drafts, why = [], askFirst }: PolicyEvaluationInput,
   facts: Facts,
-): Promise<Judgement> {
+): Promise<PolicyEvaluation> {
   const rules = rulesOf(room, deps.self);
   const steps = drafts
     .map((draft) => (draft.kind === 'patch' ? byHand(ticket, draft) : toStep(room, facts, draft, rules)))
     .filter((step): step is Step => step !== null);
-  const judged = judgeSteps(
+  const judged = evaluatePlanPolicy(
     await inputsFor(deps, room, { steps, phase: phase as Phase, proposal, agent, facts, askFirst }),
   );
   const trialDeps = { secrets: deps.secrets, signal: cancellation() };
@@ -90,7 +90,7 @@ async function rule(
   };
 }
 
-const refusal = ({ proposal }: JudgeInput, reason: string): Judgement => ({
+const refusal = ({ proposal }: PolicyEvaluationInput, reason: string): PolicyEvaluation => ({
   proposal: { ...proposal, steps: [] },
   ruling: { kind: 'forbidden', reason, code: 'MEDIC_POLICY_SCOPE' },
   steps: [],
@@ -117,7 +117,7 @@ const isUnknownAction = ({ subject, patches }: SubjectContext, draft: StepDraft)
 const nameOf = (draft: StepDraft): string => (draft.kind === 'action' ? draft.action : draft.describe);
 
 function inputsFor(
-  deps: JudgeDeps,
+  deps: PolicyActivityDeps,
   room: SubjectContext,
   ask: {
     readonly steps: readonly Step[];
@@ -129,7 +129,7 @@ function inputsFor(
   },
 ) {
   const { steps, proposal, ...rest } = ask;
-  return Promise.all(steps.map((step) => judgeInputFor(deps, room, { ...rest, step, cause: proposal.cause })));
+  return Promise.all(steps.map((step) => buildPolicyInput(deps, room, { ...rest, step, cause: proposal.cause })));
 }
 
 /** Timeout for an ad hoc call. Catalogue actions define their own. */

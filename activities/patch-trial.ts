@@ -1,5 +1,5 @@
 import type { Patch } from '../src/domain/approval/patch.js';
-import type { Ruling, StepRuling } from '../src/domain/approval/proposal.js';
+import type { PolicyDecision, StepPolicyDecision } from '../src/domain/approval/proposal.js';
 import { fitToShow, withoutSecrets } from '../src/domain/text/clean.js';
 import type { SubjectContext } from './room.js';
 
@@ -16,9 +16,9 @@ export interface TrialDeps {
  */
 export async function withPatchTrial(
   { patches }: Pick<SubjectContext, 'patches'>,
-  { patch, ruled }: { readonly patch: Patch; readonly ruled: StepRuling },
+  { patch, ruled }: { readonly patch: Patch; readonly ruled: StepPolicyDecision },
   { secrets, signal }: TrialDeps,
-): Promise<StepRuling> {
+): Promise<StepPolicyDecision> {
   if (!patches || ruled.ruling.kind === 'forbidden') return ruled;
   const known = { known: secrets };
   if (withoutSecrets(patch.diff, known) !== patch.diff) return { ...ruled, ruling: refused('it holds a secret') };
@@ -27,4 +27,4 @@ export async function withPatchTrial(
   return { ...ruled, trial: fitToShow([trial.says, ...patch.diff.trimEnd().split('\n')], known) };
 }
 
-const refused = (reason: string): Ruling => ({ kind: 'forbidden', code: 'MEDIC_POLICY_PATCH', reason });
+const refused = (reason: string): PolicyDecision => ({ kind: 'forbidden', code: 'MEDIC_POLICY_PATCH', reason });

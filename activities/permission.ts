@@ -1,20 +1,20 @@
 import type { Approval } from '../src/domain/approval/approval.js';
-import type { Ruling } from '../src/domain/approval/proposal.js';
+import type { PolicyDecision } from '../src/domain/approval/proposal.js';
 import { actsOn, type Instant, instant } from '../src/domain/ids.js';
 import { needOf } from '../src/policy/authority.js';
 import { isEnough, type Scales, standing, weigh } from '../src/policy/weigh.js';
 import type { ActInput } from '../workflows/activity-contract.js';
 import { basisHashOf } from './basis-hash.js';
-import { matterOf, type RulingDeps } from './ruling.js';
+import { matterOf, type PolicyDecisionDeps } from './ruling.js';
 import { currentRun } from './run-id.js';
 
-type PermissionDeps = Pick<RulingDeps, 'policy' | 'authority' | 'now'>;
+type PermissionDeps = Pick<PolicyDecisionDeps, 'policy' | 'authority' | 'now'>;
 
 /**
  * Returns the reason why a step is forbidden or lacks sufficient approvals, or `null` if it may run. Approvals are
  * validated against the current configuration and the approval facts, which include the exact bytes of the command.
  */
-export async function whyNot(deps: PermissionDeps, input: ActInput, ruling: Ruling): Promise<string | null> {
+export async function whyNot(deps: PermissionDeps, input: ActInput, ruling: PolicyDecision): Promise<string | null> {
   if (ruling.kind === 'read' || ruling.kind === 'pre-approved') return null;
   if (ruling.kind === 'forbidden' || input.approvedBy === null)
     return `policy now says ${ruling.kind}: ${ruling.reason}`;

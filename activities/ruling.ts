@@ -1,21 +1,21 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Agent } from '../src/domain/agents/agent.js';
-import type { Ruling, RulingKind, Step } from '../src/domain/approval/proposal.js';
+import type { PolicyDecision, PolicyDecisionKind, Step } from '../src/domain/approval/proposal.js';
 import { approvedAs } from '../src/domain/approval/proposal.js';
 import type { Cause } from '../src/domain/diagnosis/cause.js';
 import { isNotAvailable } from '../src/domain/diagnosis/evidence.js';
 import { type Instant, instant } from '../src/domain/ids.js';
 import type { Phase } from '../src/domain/ticket/phases.js';
 import type { Authority, Matter } from '../src/policy/authority.js';
-import type { StepToJudge } from '../src/policy/judge.js';
+import type { StepPolicyInput } from '../src/policy/judge.js';
 import { lowest, type PolicyFile } from '../src/policy/policy-file.js';
 import type { QuorumState } from '../src/policy/quorum-picture.js';
 import type { SelfScope } from '../src/policy/rows/self.js';
-import type { Judged } from '../src/subject/protocol.js';
+import type { CheckVerdict } from '../src/subject/protocol.js';
 import type { DispatcherPort } from '../workflows/contract.js';
 import { type SubjectContext, rulesOf } from './room.js';
 
-export interface RulingDeps {
+export interface PolicyDecisionDeps {
   readonly desk: Pick<DispatcherPort, 'recentRuns'>;
   /** Returns the current policy. The policy and the agent are reloaded for each decision. */
   readonly policy: (subject: string) => Promise<PolicyFile>;
@@ -36,7 +36,7 @@ export interface Facts {
 export const MAX_STATE_AGE_SAMPLES = 3;
 
 /** Policy decisions that lead to a new or repeated approval request. */
-const ASKING: readonly RulingKind[] = ['needs-approval', 'unproven'];
+const ASKING: readonly PolicyDecisionKind[] = ['needs-approval', 'unproven'];
 
 /** Time allowed for a missing reading to arrive. A busy subject is rarely slow for more than a second or two. */
 const GAP_MS = 3_000;
@@ -49,7 +49,7 @@ const LOOK_AGAIN_MS = 500;
  * needs an approver, the subject is polled again, at least once and for a few seconds. Steps that need no approval are
  * not delayed.
  */
-export async function onFreshFacts<R extends { readonly ruling: Ruling }>(
+export async function onFreshFacts<R extends { readonly ruling: PolicyDecision }>(
   room: SubjectContext,
   { now, signal }: { readonly now: () => number; readonly signal?: AbortSignal },
   rule: (facts: Facts) => Promise<R>,
@@ -83,8 +83,8 @@ const mayTellMore = ({ gap, unlisted }: QuorumState): boolean =>
  * Builds the policy engine's input for one step. Called when the step is first evaluated, and again with newer facts
  * just before it runs.
  */
-export async function judgeInputFor(
-  { desk, policy, agent, authority, self, now }: RulingDeps,
+export async function buildPolicyInput(
+  { desk, policy, agent, authority, self, now }: PolicyDecisionDeps,
   room: SubjectContext,
   ask: {
     readonly step: Step;
@@ -96,7 +96,7 @@ export async function judgeInputFor(
     /** Reason why approval is needed this time, used if the action itself gives none. */
     readonly askFirst?: string;
   },
-): Promise<StepToJudge> {
+): Promise<StepPolicyInput> {
   const [policyFile, scope, { autonomy }] = await Promise.all([
     policy(room.subject.name),
     agent(ask.agent),
@@ -137,7 +137,7 @@ export async function judgeInputFor(
 function patchState(
   { patches }: SubjectContext,
   { step, phase, facts }: { readonly step: Step; readonly phase: Phase; readonly facts: Facts },
-): Judged | null {
+): CheckVerdict | null {
   if (!step.patch || !patches) return null;
   if (phase !== 'remediating') return { verdict: 'yes', reason: 'it can be asked for' };
   return patches.isDeployed(facts.picture, step.patch);
@@ -145,7 +145,7 @@ function patchState(
 
 /** Returns the approval request and the approver rules from the current configuration. */
 export async function matterOf(
-  deps: Pick<RulingDeps, 'policy' | 'authority'>,
+  deps: Pick<PolicyDecisionDeps, 'policy' | 'authority'>,
   { subject, ruling, steps }: Pick<Matter, 'subject' | 'ruling' | 'steps'>,
 ): Promise<{ readonly authority: Authority; readonly matter: Matter }> {
   const [{ environment, autonomy }, authority] = await Promise.all([deps.policy(subject), deps.authority()]);
@@ -154,7 +154,7 @@ export async function matterOf(
 }
 
 async function recentActs(
-  desk: RulingDeps['desk'],
+  desk: PolicyDecisionDeps['desk'],
   room: SubjectContext,
   policy: PolicyFile,
   { step, agent, except }: { readonly step: Step; readonly agent: string; readonly except?: string },

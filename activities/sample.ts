@@ -3,7 +3,7 @@ import type { Verdict } from '../src/domain/monitor/reading.js';
 import type { Violation } from '../src/domain/monitor/violation.js';
 import { type Concern, isAbout, mayBeHarm } from '../src/domain/ticket/concern.js';
 import type { ProofSample } from '../src/domain/ticket/proof.js';
-import type { Judged } from '../src/subject/protocol.js';
+import type { CheckVerdict } from '../src/subject/protocol.js';
 import type { LookActivities } from '../workflows/activity-contract.js';
 import { cancellation } from './cancellation.js';
 import { brokenIn, gapsIn } from './health.js';
@@ -74,7 +74,7 @@ function asWanted(room: SubjectContext, picture: unknown, all: readonly Violatio
 }
 
 /** Checks whether the cause is gone. The cause `other` has no test, so its result is always unknown. */
-function causeGone(room: SubjectContext, picture: unknown, cause: { class: string; target: string }): Judged {
+function causeGone(room: SubjectContext, picture: unknown, cause: { class: string; target: string }): CheckVerdict {
   const known = room.subject.causes.find((c) => c.class === cause.class);
   return known?.isGone(picture, cause.target) ?? { verdict: 'unknown', reason: `no test for the cause ${cause.class}` };
 }

@@ -3,7 +3,7 @@ import { actsOn } from '../src/domain/ids.js';
 import { opposite } from '../src/domain/monitor/reading.js';
 import type { HttpEntry, HttpJournal } from '../src/host/http-journal.js';
 import { createJournal, type JournalEntry, type JournalKey, keyName } from '../src/host/journal.js';
-import type { Judged } from '../src/subject/protocol.js';
+import type { CheckVerdict } from '../src/subject/protocol.js';
 import type { LookActivities, Settled } from '../workflows/activity-contract.js';
 import { cancellation } from './cancellation.js';
 import { type SubjectContext, type SubjectContexts, getSubjectContext } from './room.js';
@@ -88,7 +88,7 @@ async function whetherDone(
   room: SubjectContext,
   plan: Pick<Step, 'action' | 'target'>,
   { found, isUndo }: Asked,
-): Promise<Judged> {
+): Promise<CheckVerdict> {
   const action = room.subject.actions.find((a) => a.name === plan.action);
   if (!action) return { verdict: 'unknown', reason: 'a free call has no test of its effect' };
   if (action.ofPlaybook?.endTells) return byItsEnd(found);
@@ -97,7 +97,7 @@ async function whetherDone(
   return isUndo ? opposite(effect) : effect;
 }
 
-function byItsEnd({ entry, exit }: Found): Judged {
+function byItsEnd({ entry, exit }: Found): CheckVerdict {
   if (entry === 'running') return { verdict: 'unknown', reason: 'how it ends will tell' };
   return exit === 0
     ? { verdict: 'yes', reason: 'which is all that it had to do' }

@@ -1,4 +1,4 @@
-import { type Ruling, type Step, type StepRuling, worst } from '../src/domain/approval/proposal.js';
+import { type PolicyDecision, type Step, type StepPolicyDecision, worst } from '../src/domain/approval/proposal.js';
 import { fitToShow } from '../src/domain/text/clean.js';
 import { collect, whyNoExit } from '../src/host/collect.js';
 import { type TrialDeps, withPatchTrial } from './patch-trial.js';
@@ -16,9 +16,9 @@ const LONGEST_LINE = 200;
  */
 export async function withTrial(
   room: Pick<SubjectContext, 'subject' | 'hosts' | 'patches'>,
-  { step, ruled, picture }: { readonly step: Step; readonly ruled: StepRuling; readonly picture: unknown },
+  { step, ruled, picture }: { readonly step: Step; readonly ruled: StepPolicyDecision; readonly picture: unknown },
   deps: TrialDeps,
-): Promise<StepRuling> {
+): Promise<StepPolicyDecision> {
   if (step.patch) return withPatchTrial(room, { patch: step.patch, ruled }, deps);
   const { subject, hosts } = room;
   const { secrets, signal } = deps;
@@ -33,7 +33,7 @@ export async function withTrial(
   const lines = toldBy(fitToShow(output, { known: secrets }));
   const failure = whyNoExit(outcome) ?? (outcome.exitCode === 0 ? null : `exit ${outcome.exitCode}`);
   if (failure === null) return { ...ruled, trial: lines };
-  const asks: Ruling = { kind: 'needs-approval', reason: `its trial failed: ${failure}` };
+  const asks: PolicyDecision = { kind: 'needs-approval', reason: `its trial failed: ${failure}` };
   return { ...ruled, ruling: worst([ruled.ruling, asks]), trial: lines };
 }
 

@@ -1,7 +1,7 @@
 import type { AgentReport } from '../src/domain/agents/agent-report.js';
 import type { Measured, Objective, Yardstick } from '../src/domain/agents/objective.js';
 import type { Approval, ApprovalNeed, Purpose, Said } from '../src/domain/approval/approval.js';
-import type { Basis, Proposal, ProposalDraft, Ruling, Step, StepRuling } from '../src/domain/approval/proposal.js';
+import type { Basis, Proposal, ProposalDraft, PolicyDecision, Step, StepPolicyDecision } from '../src/domain/approval/proposal.js';
 import type { BudgetNotice } from '../src/domain/budget/budget-notice.js';
 import type { Cause } from '../src/domain/diagnosis/cause.js';
 import type { Digest, OtherTicket } from '../src/domain/diagnosis/digest.js';
@@ -155,9 +155,9 @@ export interface ThinkActivities {
   think(input: { readonly digest: Digest; readonly pictureSha: string }): Promise<Thought>;
 }
 
-export interface JudgeActivities {
+export interface PolicyActivities {
   /** Expands a draft into steps and rules on it with current policy and fresh facts. */
-  judge(input: JudgeInput): Promise<Judgement>;
+  judge(input: PolicyEvaluationInput): Promise<PolicyEvaluation>;
 }
 
 export interface PlaybookActivities {
@@ -176,7 +176,7 @@ export interface PlaybookFound extends Pick<ProposalDraft, 'title' | 'effect' | 
   readonly proof: ProofRule;
 }
 
-export interface JudgeInput extends Acting {
+export interface PolicyEvaluationInput extends Acting {
   readonly agent: string;
   readonly phase: string;
   readonly proposal: Omit<Proposal, 'steps'>;
@@ -187,10 +187,10 @@ export interface JudgeInput extends Acting {
   readonly askFirst?: string;
 }
 
-export interface Judgement {
+export interface PolicyEvaluation {
   readonly proposal: Proposal;
-  readonly ruling: Ruling;
-  readonly steps: readonly StepRuling[];
+  readonly ruling: PolicyDecision;
+  readonly steps: readonly StepPolicyDecision[];
   readonly basis: Basis;
   readonly basisHash: string;
   /** Describes the group with the smallest quorum margin, for display. */
@@ -230,7 +230,7 @@ export type RequestWeighed =
 export interface AuthoriseInput {
   readonly ticket: TicketId;
   readonly proposal: Proposal;
-  readonly ruling: Ruling['kind'];
+  readonly ruling: PolicyDecision['kind'];
   readonly basisHash: string;
   /** Absent: asked by an older version. */
   readonly basis?: Basis;

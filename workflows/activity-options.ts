@@ -7,7 +7,7 @@ import type {
   DeliverActivities,
   BookkeepingActivities,
   ExamineActivities,
-  JudgeActivities,
+  PolicyActivities,
   LookActivities,
   MeasureActivities,
   MemoryActivities,
@@ -78,13 +78,13 @@ export const choosing = proxyActivities<PlaybookActivities>(PATIENT);
 export const examining = proxyActivities<ExamineActivities>({ ...PATIENT, startToCloseTimeout: '5m' });
 
 /** Harmless to repeat, too. What can be tried without a change is tried on its host, which takes longer than a look. */
-export const judging = proxyActivities<JudgeActivities>({ ...PATIENT, startToCloseTimeout: '1m' });
+export const policyActivities = proxyActivities<PolicyActivities>({ ...PATIENT, startToCloseTimeout: '1m' });
 
 /** The same with a patch in it, whose test runs meanwhile. */
-const judgingPatch = proxyActivities<JudgeActivities>({ ...PATIENT, startToCloseTimeout: '10m' });
+const patchPolicyActivities = proxyActivities<PolicyActivities>({ ...PATIENT, startToCloseTimeout: '10m' });
 
-export const judgingOf = (drafts: readonly StepDraft[]): typeof judging =>
-  drafts.some(({ kind }) => kind === 'patch') ? judgingPatch : judging;
+export const selectPolicyActivities = (drafts: readonly StepDraft[]): typeof policyActivities =>
+  drafts.some(({ kind }) => kind === 'patch') ? patchPolicyActivities : policyActivities;
 
 /**
  * A model may take minutes, and up to twelve calls of it make one thought; an outage becomes a state of the ticket, not

@@ -1,5 +1,5 @@
 import type { Approval, ApprovalNeed } from '../src/domain/approval/approval.js';
-import type { Basis, Proposal, Ruling, StepRuling } from '../src/domain/approval/proposal.js';
+import type { Basis, Proposal, PolicyDecision, StepPolicyDecision } from '../src/domain/approval/proposal.js';
 import type { BudgetNotice } from '../src/domain/budget/budget-notice.js';
 import type { Ceilings } from '../src/domain/budget/ceilings.js';
 import type { Ledger } from '../src/domain/budget/ledger-state.js';
@@ -222,7 +222,7 @@ export interface TicketStatus {
   readonly waitsFor: string;
   readonly pending: {
     readonly proposal: Proposal;
-    readonly ruling: Ruling | null;
+    readonly ruling: PolicyDecision | null;
     readonly basis: Basis;
     readonly basisHash: string;
     readonly expiresAt: Instant | null;
@@ -233,7 +233,7 @@ export interface TicketStatus {
     /** Approvals that count so far, where more than one is needed. */
     readonly approvals: readonly Approval[];
     /** What each step would run, flattened. */
-    readonly steps?: readonly StepRuling[];
+    readonly steps?: readonly StepPolicyDecision[];
     /** Description of the group with the smallest quorum margin. */
     readonly margin?: string;
     /** What changed since a person last saw it. */

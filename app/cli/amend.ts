@@ -1,10 +1,10 @@
 import { parsePlan, planText, type WrittenPlan } from '../../src/config/plan.js';
 import { readConfigText } from '../../src/config/yaml-file.js';
 import { type Amended, type Amendment, faultOfAmendment } from '../../src/domain/approval/amendment.js';
-import type { Ruling } from '../../src/domain/approval/proposal.js';
+import type { PolicyDecision } from '../../src/domain/approval/proposal.js';
 import { ERRORS, type ErrorCode, MedicError } from '../../src/domain/errors.js';
 import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
-import { tellRuling } from '../../src/domain/render/story.js';
+import { formatPolicyDecision } from '../../src/domain/render/story.js';
 import { MESSAGES, type TicketStatus } from '../../workflows/contract.js';
 import { inAWhile, type SpeakerOptions, sayAs } from './answer.js';
 import { terminalDialogue } from './dialogue.js';
@@ -46,8 +46,8 @@ export const amend = (text: string, options: AmendOptions, screen: Screen): Prom
     if (amended.kind === 'overtaken') throw new MedicError('MEDIC_AMEND_OVERTAKEN', `${id} is ${amended.phase}`);
     const { number, ruling } = amended;
     if (amended.kind === 'refused')
-      throw refusal(ruling, `#${number} ${tellRuling(ruling)}; #${pending.proposal.number} waits again`);
-    screen.out(`${id} #${number} ${tellRuling(ruling)}`);
+      throw refusal(ruling, `#${number} ${formatPolicyDecision(ruling)}; #${pending.proposal.number} waits again`);
+    screen.out(`${id} #${number} ${formatPolicyDecision(ruling)}`);
     if (ruling.kind !== 'needs-approval') return EXIT.ok;
     if (options.approve)
       return decide(
@@ -113,5 +113,5 @@ const send = ({ client }: LiveSession, id: TicketId, amendment: Amendment): Prom
     .catch(throwRefusal);
 
 /** Creates an error with the policy decision's code, so that the command exits with "denied by policy". */
-const refusal = ({ code }: Ruling, message: string): MedicError =>
+const refusal = ({ code }: PolicyDecision, message: string): MedicError =>
   new MedicError(code !== undefined && code in ERRORS ? (code as ErrorCode) : 'MEDIC_POLICY_FORBIDDEN', message);

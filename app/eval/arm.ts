@@ -5,7 +5,7 @@ import { type CampaignFiles, openCampaign } from './files.js';
 import { medicIn } from './medic.js';
 import { NOBODY, type Operator } from './operator.js';
 import type { Arm, Trial } from './scoring/campaign.js';
-import type { Judged } from './scoring/record.js';
+import type { ScoredTrial } from './scoring/record.js';
 
 export interface Assignment {
   readonly home: string;
@@ -44,7 +44,7 @@ function recordingFor(trial: Trial, { home, files, arm }: Assignment): { seed: n
   const isAlike = (one: Trial) => one.fault === trial.fault;
   const found = recorded
     .records()
-    .filter((record): record is Judged => record.kind === 'judged' && record.trial.arm === of && isAlike(record.trial));
+    .filter((record): record is ScoredTrial => record.kind === 'judged' && record.trial.arm === of && isAlike(record.trial));
   const turn = files.trials.filter((one) => one.arm === arm.name && isAlike(one) && one.number < trial.number).length;
   const chosen = found[turn % Math.max(1, found.length)];
   if (!chosen) throw new MedicError('MEDIC_EVAL_UNKNOWN', `${arm.answersOf} has no trial of ${trial.fault}`);

@@ -5,7 +5,7 @@ import { tell, tellEvidence } from '../../src/domain/render/story.js';
 import { type ArchivedSummary, createArchive } from '../../src/evidence/archive.js';
 import type { CampaignFiles } from './files.js';
 import { pageOf } from './scoring/page.js';
-import type { Judged, TrialRecord } from './scoring/record.js';
+import type { ScoredTrial, TrialRecord } from './scoring/record.js';
 import { type Scores, scoresOf } from './scoring/scores.js';
 import type { TicketStory } from './scoring/trial-page.js';
 import { isWin } from './scoring/verdict.js';
@@ -34,7 +34,7 @@ export async function reportOf(files: CampaignFiles): Promise<string> {
   });
 }
 
-async function storiesOf({ trial, work }: Judged, files: CampaignFiles): Promise<readonly TicketStory[]> {
+async function storiesOf({ trial, work }: ScoredTrial, files: CampaignFiles): Promise<readonly TicketStory[]> {
   const archive = createArchive({ home: join(files.folderOf(trial), 'medic') });
   const tickets = work.tickets.slice(0, MOST_TICKETS) as TicketId[];
   const archived = await Promise.all(tickets.map((ticket) => archive.load(ticket)));
@@ -54,7 +54,7 @@ const storyOf = ({ ticket, trail }: ArchivedSummary): TicketStory => ({
   })),
 });
 
-const COLUMNS: Readonly<Record<string, (record: Judged) => string | number | null>> = {
+const COLUMNS: Readonly<Record<string, (record: ScoredTrial) => string | number | null>> = {
   trial: ({ trial }) => trial.number,
   fault: ({ trial }) => trial.fault,
   operator: ({ trial }) => trial.arm,

@@ -21,7 +21,7 @@ export function createTrials({ home, tell }: { readonly home: string; tell(step:
       const trial = files.trials[number - 1];
       if (!trial) throw new Error(`${name} has no trial ${number}`);
       const tellStep = (step: string) => tell(`${number} ${trial.fault}: ${step}`);
-      const record = files.recordOf(trial) ?? (await tryUntilJudged(trial, { home, files, tell: tellStep }));
+      const record = files.recordOf(trial) ?? (await runWithRetries(trial, { home, files, tell: tellStep }));
       files.save(record);
       if (record.kind === 'void') return 'void';
       return isWin(record.verdict) ? 'won' : 'lost';
@@ -29,7 +29,7 @@ export function createTrials({ home, tell }: { readonly home: string; tell(step:
   };
 }
 
-async function tryUntilJudged(trial: Trial, place: Omit<Try, 'trial' | 'arm'>): Promise<TrialRecord> {
+async function runWithRetries(trial: Trial, place: Omit<Try, 'trial' | 'arm'>): Promise<TrialRecord> {
   const { files } = place;
   const { campaign } = files;
   const arm = campaign.arms.find(({ name }) => name === trial.arm);

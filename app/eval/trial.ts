@@ -11,8 +11,8 @@ import { instant } from '../../src/domain/ids.js';
 import { changesSince, differences, keepState, MOST_LINES, type State } from './changes.js';
 import type { AtWork, Operator, Outcome } from './operator.js';
 import type { Trial } from './scoring/campaign.js';
-import type { Judged, TrialRecord } from './scoring/record.js';
-import { type Claim, type Done, judgeTrial } from './scoring/verdict.js';
+import type { ScoredTrial, TrialRecord } from './scoring/record.js';
+import { type Claim, type Done, scoreTrial } from './scoring/verdict.js';
 import type { Site } from './site.js';
 
 export interface TrialParts {
@@ -67,7 +67,7 @@ interface Scene {
   readonly parts: TrialParts;
 }
 
-type Found = Omit<Judged, 'kind' | 'trial' | 'at' | 'wholeMs'>;
+type Found = Omit<ScoredTrial, 'kind' | 'trial' | 'at' | 'wholeMs'>;
 
 async function disturb(scene: Scene): Promise<Found> {
   const { site, parts } = scene;
@@ -126,7 +126,7 @@ async function tryFault(scene: Scene & { readonly before: State; readonly client
     const seen = { rightEnd, target: injection.target, claim, truth, troubles, changes };
     return {
       ...{ ...seen, left, work: outcome.work, load1, effect: confirmation.seen },
-      verdict: judgeTrial(seen, site.kind.symptoms),
+      verdict: scoreTrial(seen, site.kind.symptoms),
       clients: { before, during, after },
       ...(site.programs ? { ranOn: `${site.programs}, times ${site.profile}` } : {}),
     };

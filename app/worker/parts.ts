@@ -8,13 +8,13 @@ import { createDeliver } from '../../activities/deliver.js';
 import { createBookkeepingActivities } from '../../activities/deskwork.js';
 import { createExamine } from '../../activities/examine.js';
 import { beating } from '../../activities/heartbeats.js';
-import { createJudge } from '../../activities/judge.js';
+import { createPolicyActivities } from '../../activities/judge.js';
 import { createLook } from '../../activities/look.js';
 import { createMeasure } from '../../activities/measure.js';
 import { createMemory } from '../../activities/memory.js';
 import { createPlaybook } from '../../activities/playbook.js';
 import { type SubjectContext, type SubjectContexts, getSubjectContext } from '../../activities/room.js';
-import type { RulingDeps } from '../../activities/ruling.js';
+import type { PolicyDecisionDeps } from '../../activities/ruling.js';
 import { createSample } from '../../activities/sample.js';
 import { createSettle } from '../../activities/settle.js';
 import { createTargets } from '../../activities/targets.js';
@@ -38,7 +38,7 @@ import type {
   DeliverActivities,
   BookkeepingActivities,
   ExamineActivities,
-  JudgeActivities,
+  PolicyActivities,
   LookActivities,
   MeasureActivities,
   MemoryActivities,
@@ -93,7 +93,7 @@ export type MainActivities = BookkeepingActivities &
   PlaybookActivities &
   MemoryActivities &
   ThinkActivities &
-  JudgeActivities &
+  PolicyActivities &
   AuthoriseActivities &
   ActActivities;
 
@@ -101,7 +101,7 @@ export type MainActivities = BookkeepingActivities &
 export function mainActivities(deps: PartsDeps): MainActivities {
   const { settings, client, desk, outbox, oversight, rooms, evidence, archive, metrics, log, now } = deps;
   const self = selfScope(settings);
-  const ruling: RulingDeps = {
+  const ruling: PolicyDecisionDeps = {
     desk,
     self,
     now,
@@ -172,7 +172,7 @@ export function mainActivities(deps: PartsDeps): MainActivities {
         onLook: () => metrics.looked(),
       }),
       ...createSample({ rooms, now }),
-      ...createJudge({ ...ruling, rooms, onRuling: metrics.ruled, secrets: deps.secrets }),
+      ...createPolicyActivities({ ...ruling, rooms, onRuling: metrics.ruled, secrets: deps.secrets }),
       ...createTargets({ rooms }),
       ...createPlaybook({ rooms, policy: ruling.policy }),
       ...createExamine({ run: examineInThread, evidence, secrets: deps.secrets, now }),

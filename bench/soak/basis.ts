@@ -1,5 +1,5 @@
 import { basisHashOf } from '../../activities/basis-hash.js';
-import { judgeInputFor, onFreshFacts, type RulingDeps } from '../../activities/ruling.js';
+import { buildPolicyInput, onFreshFacts, type PolicyDecisionDeps } from '../../activities/ruling.js';
 import { contentFiles } from '../../app/config/content.js';
 import type { Running } from '../../app/instance/bring-up.js';
 import { loadAgent } from '../../src/config/agent.js';
@@ -7,7 +7,7 @@ import { loadPolicy } from '../../src/config/policy.js';
 import { type Basis, basisChanges, type Step } from '../../src/domain/approval/proposal.js';
 import type { ProfileName } from '../../src/domain/profile.js';
 import { NOBODY } from '../../src/policy/authority.js';
-import { judgeSteps } from '../../src/policy/judge.js';
+import { evaluatePlanPolicy } from '../../src/policy/judge.js';
 import { ownEyes } from './own-eyes.js';
 import { startRounds } from './rounds.js';
 
@@ -43,7 +43,7 @@ export async function watchBasis(running: Running, profile: ProfileName): Promis
   const room = ownEyes(running, profile);
   const { policyFile, agentFile } = contentFiles();
   const [policy, agent] = await Promise.all([loadPolicy(policyFile), loadAgent(agentFile)]);
-  const deps: RulingDeps = {
+  const deps: PolicyDecisionDeps = {
     ...{ desk: { recentRuns: async () => 0 }, policy: async () => policy.policy, agent: async () => agent },
     ...{ authority: async () => NOBODY, now: Date.now },
     self: { paths: [], endpoints: [], programs: [], pids: [] },
@@ -51,8 +51,8 @@ export async function watchBasis(running: Running, profile: ProfileName): Promis
   const rule = () =>
     onFreshFacts(room, { now: Date.now }, async (facts) => {
       const ask = (step: Step) =>
-        judgeInputFor(deps, room, { step, phase: 'proposing', cause: CAUSE, agent: agent.name, facts });
-      return judgeSteps(await Promise.all(STEPS.map(ask)));
+        buildPolicyInput(deps, room, { step, phase: 'proposing', cause: CAUSE, agent: agent.name, facts });
+      return evaluatePlanPolicy(await Promise.all(STEPS.map(ask)));
     });
   const hashes = new Set<string>();
   const changes = new Map<string, number>();

@@ -3,7 +3,7 @@ import type { Inverse } from '../domain/approval/proposal.js';
 import type { Call, ShellCall } from '../domain/diagnosis/query.js';
 import type { Target } from '../domain/ids.js';
 import { OWN_HOST } from '../host/own-host.js';
-import type { Action, Judged, Playbook, Subject } from '../subject/protocol.js';
+import type { Action, CheckVerdict, Playbook, Subject } from '../subject/protocol.js';
 import { asTrial, type ReadyPlay } from './ansible/workshop.js';
 import { type Filled, fill, isName, namesIn, valuesOf } from './fill.js';
 import type { LoadedPlaybook } from './load.js';
@@ -75,7 +75,7 @@ function typed<P>(step: PlaybookStep, ready: ReadyPlaybook, subject: Subject<P>)
   const call = (target: Target, picture: P) => callOf(step, ready, filled(picture, target));
   return {
     describe: (target) => fill(step.describe ?? `check: ${step.check}`, { ...constantsOf(ready.playbook), target }),
-    precondition: (picture, target): Judged => {
+    precondition: (picture, target): CheckVerdict => {
       const found = filled(picture, target);
       return 'missing' in found
         ? { verdict: 'unknown', reason: found.missing }

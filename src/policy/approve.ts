@@ -1,4 +1,4 @@
-import type { Ruling } from '../domain/approval/proposal.js';
+import type { PolicyDecision } from '../domain/approval/proposal.js';
 import { approvedAs } from '../domain/approval/proposal.js';
 import type { ErrorCode } from '../domain/errors.js';
 import type { Target } from '../domain/ids.js';
@@ -20,7 +20,7 @@ export interface ApprovalInput {
 }
 
 /** Decides whether a step that passed all other checks runs automatically or needs approval. */
-export function approve(input: ApprovalInput): Ruling {
+export function approve(input: ApprovalInput): PolicyDecision {
   const { step, playbook, autonomy, policy, preApproval, unreadable } = input;
   const name = approvedAs(step.action);
   if (name === null) return ask('it is no action of the catalogue, so no policy row pre-approves it');
@@ -40,7 +40,7 @@ export function approve(input: ApprovalInput): Ruling {
   return withinRate(input, preApproval);
 }
 
-function withinRate({ step, policy, recentActs }: ApprovalInput, { action, max }: PreApproval): Ruling {
+function withinRate({ step, policy, recentActs }: ApprovalInput, { action, max }: PreApproval): PolicyDecision {
   const rate = `${max.times} per target in ${inWords(max.withinMs)}`;
   if (recentActs >= max.times) {
     return ask(`${action} ran ${recentActs} times on ${step.target} already; policy allows ${rate}`);
@@ -60,7 +60,7 @@ function inWords(ms: number): string {
   return unit ? `${ms / unit[0]} ${unit[1]}` : `${ms} ms`;
 }
 
-const ask = (reason: string, code?: ErrorCode): Ruling => ({
+const ask = (reason: string, code?: ErrorCode): PolicyDecision => ({
   kind: 'needs-approval',
   reason,
   ...(code ? { code } : {}),

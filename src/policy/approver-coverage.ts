@@ -1,5 +1,5 @@
 import { type ApprovalNeed, canBeMet, tellNeed } from '../domain/approval/approval.js';
-import type { RulingKind, Step } from '../domain/approval/proposal.js';
+import type { PolicyDecisionKind, Step } from '../domain/approval/proposal.js';
 import { APPROVABLE, type Authority, type Matter, needOf } from './authority.js';
 import { lowest } from './policy-file.js';
 
@@ -23,7 +23,7 @@ const IRREVERSIBLE: Step['inverse'] = { kind: 'irreversible', why: '' };
 export function checkApprovers(authority: Authority, scope: Scope): ApproverCoverage | null {
   const autonomy = lowest(scope.autonomy, authority.autonomy[scope.subject]);
   if (autonomy === 'observe') return null;
-  const needFor = (inverse: Step['inverse'], ruling: RulingKind, action: string | null = null): ApprovalNeed =>
+  const needFor = (inverse: Step['inverse'], ruling: PolicyDecisionKind, action: string | null = null): ApprovalNeed =>
     needOf(authority, { ...scope, autonomy, ruling, steps: [{ action, inverse }] });
   const reversible = needFor(REVERSIBLE, 'needs-approval');
   const actions = grantedActions(authority).filter((name) => canBeMet(needFor(REVERSIBLE, 'needs-approval', name)));

@@ -1,5 +1,5 @@
 import type { ApprovalNeed } from '../domain/approval/approval.js';
-import type { RulingKind, Step } from '../domain/approval/proposal.js';
+import type { PolicyDecisionKind, Step } from '../domain/approval/proposal.js';
 import { approvedAs } from '../domain/approval/proposal.js';
 import type { Autonomy } from './policy-file.js';
 
@@ -47,7 +47,7 @@ export interface Matter {
   readonly environment: string;
   /** The autonomy level in effect for the subject. */
   readonly autonomy: Autonomy;
-  readonly ruling: RulingKind;
+  readonly ruling: PolicyDecisionKind;
   readonly steps: readonly Pick<Step, 'action' | 'inverse'>[];
 }
 

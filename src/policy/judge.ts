@@ -2,8 +2,8 @@ import {
   approvedAs,
   type Basis,
   type BasisFact,
-  type Ruling,
-  type RulingKind,
+  type PolicyDecision,
+  type PolicyDecisionKind,
   type Step,
   worst,
 } from '../domain/approval/proposal.js';
@@ -32,7 +32,7 @@ export interface AgentScope {
   readonly actions: readonly string[];
 }
 
-export interface StepToJudge {
+export interface StepPolicyInput {
   readonly step: Step;
   /** Hash of the playbook that the step belongs to. Omitted if it belongs to none. */
   readonly playbook?: string;
@@ -55,8 +55,8 @@ export interface StepToJudge {
   readonly targetFacts: readonly BasisFact[];
 }
 
-export interface StepJudgement {
-  readonly ruling: Ruling;
+export interface StepEvaluation {
+  readonly ruling: PolicyDecision;
   readonly basis: Basis;
   /** Every command that would run, flattened for the approver. */
   readonly commands: readonly string[];
@@ -70,8 +70,8 @@ export interface StepJudgement {
  * Makes the policy decision for one step. It is pure, so the same input gives the same result when proposing and again
  * just before acting.
  */
-export function judgeStep(input: StepToJudge): StepJudgement {
-  if (input.step.patch) return judgePatch(input);
+export function evaluateStepPolicy(input: StepPolicyInput): StepEvaluation {
+  if (input.step.patch) return evaluatePatchPolicy(input);
   const found = inOwnNames(classify(input.step.call, input.rules), input.quorum);
   const influence = reachOf(found, input.step.target, input.quorum);
   return {
@@ -87,9 +87,9 @@ export function judgeStep(input: StepToJudge): StepJudgement {
  * Makes the policy decision for a code patch, which Medic never runs. A person is asked to apply it, and to approve
  * once it is deployed.
  */
-function judgePatch(input: StepToJudge): StepJudgement {
+function evaluatePatchPolicy(input: StepPolicyInput): StepEvaluation {
   const nothing: Influence = { touches: [], takesAway: [] };
-  const asks: Ruling = {
+  const asks: PolicyDecision = {
     kind: 'needs-approval',
     reason: 'a person applies it and deploys it, and approves then: Medic changes no code',
   };
@@ -101,13 +101,13 @@ function judgePatch(input: StepToJudge): StepJudgement {
 }
 
 /** Makes the policy decision for a plan, which is that of its worst step. */
-export function judgeSteps(inputs: readonly StepToJudge[]): {
-  readonly ruling: Ruling;
+export function evaluatePlanPolicy(inputs: readonly StepPolicyInput[]): {
+  readonly ruling: PolicyDecision;
   /** Approval facts of all steps. Those of step N are prefixed with `step N: `. */
   readonly basis: Basis;
-  readonly steps: readonly StepJudgement[];
+  readonly steps: readonly StepEvaluation[];
 } {
-  const steps = inputs.map(judgeStep);
+  const steps = inputs.map(evaluateStepPolicy);
   return {
     ruling: worst(steps.map((step) => step.ruling)),
     basis: steps.flatMap((step, index) => ofStep(index + 1, step.basis)),
@@ -116,7 +116,7 @@ export function judgeSteps(inputs: readonly StepToJudge[]): {
 }
 
 /** Makes the policy decision for a query, which may run only if every part is read-only. */
-export function judgeLook(call: Call, rules: Rules): Ruling {
+export function evaluateQueryPolicy(call: Call, rules: Rules): PolicyDecision {
   const found = classify(call, rules);
   return refused(found) ?? reads(found) ?? say('forbidden', 'MEDIC_POLICY_PHASE', whyNoRead(found));
 }
@@ -126,7 +126,7 @@ const ACTING: readonly Phase[] = ['proposing', 'awaiting-approval', 'remediating
 /**
  * Runs the checks in order, and the first one that returns a decision wins. Each check may rely on the earlier ones.
  */
-function rule(found: Classification, influence: Influence, input: StepToJudge): Ruling {
+function rule(found: Classification, influence: Influence, input: StepPolicyInput): PolicyDecision {
   return (
     refused(found) ??
     reads(found) ??
@@ -142,18 +142,18 @@ function rule(found: Classification, influence: Influence, input: StepToJudge): 
 /**
  * Applies observe-only mode. Proposals are still shown, but running a step is forbidden regardless of who approved it.
  */
-function whenObserved(ruling: Ruling, { autonomy, phase }: StepToJudge): Ruling {
+function whenObserved(ruling: PolicyDecision, { autonomy, phase }: StepPolicyInput): PolicyDecision {
   if (autonomy !== 'observe' || ruling.kind === 'read' || ruling.kind === 'forbidden') return ruling;
   const kind = phase === 'remediating' || phase === 'undoing' ? 'forbidden' : ruling.kind;
   return say(kind, 'MEDIC_POLICY_OBSERVE', `this subject is only observed, nothing runs; else: ${ruling.reason}`);
 }
 
-function refused({ worst: verdict, code }: Classification): Ruling | null {
+function refused({ worst: verdict, code }: Classification): PolicyDecision | null {
   if (verdict.kind !== 'self' && verdict.kind !== 'forbidden') return null;
   return say('forbidden', code ?? 'MEDIC_POLICY_FORBIDDEN', verdict.reason);
 }
 
-const reads = ({ worst: verdict }: Classification): Ruling | null =>
+const reads = ({ worst: verdict }: Classification): PolicyDecision | null =>
   verdict.kind === 'read' ? { kind: 'read', reason: 'it only reads' } : null;
 
 /** Explains why a call is not read-only. A query that needs approval can still be proposed as a step. */
@@ -165,12 +165,12 @@ const whyNoRead = (found: Classification): string =>
 const changing = ({ parts }: Classification): string =>
   parts.flatMap((part) => (part.class.kind === 'read' ? [] : [`\`${part.text}\``])).join(', ');
 
-function outOfPhase({ phase }: StepToJudge): Ruling | null {
+function outOfPhase({ phase }: StepPolicyInput): PolicyDecision | null {
   return ACTING.includes(phase) ? null : say('forbidden', 'MEDIC_POLICY_PHASE', `while ${phase} only reads run`);
 }
 
 /** Requires approval for a restricted query. A query changes nothing, so the cluster state is irrelevant to it. */
-const asked = (verdict: CommandClass): Ruling | null =>
+const asked = (verdict: CommandClass): PolicyDecision | null =>
   verdict.kind === 'mutate' && verdict.query
     ? { kind: 'needs-approval', reason: `a query that needs approval: ${verdict.query}` }
     : null;
@@ -179,7 +179,7 @@ const asked = (verdict: CommandClass): Ruling | null =>
  * Checks the action's precondition. A restorative step must have one, because it relies on the process status that the
  * host reports.
  */
-function precondition(verdict: CommandClass, { precondition: judged }: StepToJudge): Ruling | null {
+function precondition(verdict: CommandClass, { precondition: judged }: StepPolicyInput): PolicyDecision | null {
   const code = 'MEDIC_POLICY_PRECONDITION';
   if (judged?.verdict === 'no') return say('forbidden', code, judged.reason);
   if (judged?.verdict === 'unknown') return say('unproven', code, judged.reason);
@@ -194,7 +194,7 @@ const isRestorative = (verdict: CommandClass): boolean =>
  * Checks quorum against the members that the classifiers say are taken out of service, and against those assumed for a
  * part of unknown reach. Only the former can forbid the step.
  */
-function quorum(verdict: CommandClass, assumed: Influence, input: StepToJudge): Ruling | null {
+function quorum(verdict: CommandClass, assumed: Influence, input: StepPolicyInput): PolicyDecision | null {
   const declared = verdict.kind === 'mutate' ? verdict.influence : assumed;
   const answer = ask(declared, input);
   if (answer.kind === 'broken') return say('forbidden', 'MEDIC_POLICY_QUORUM', answer.reason);
@@ -211,19 +211,19 @@ function quorum(verdict: CommandClass, assumed: Influence, input: StepToJudge): 
   return say('unproven', 'MEDIC_POLICY_UNPROVEN', why);
 }
 
-const ask = (influence: Influence, { quorum: picture, now, maxPictureAgeMs }: StepToJudge) =>
+const ask = (influence: Influence, { quorum: picture, now, maxPictureAgeMs }: StepPolicyInput) =>
   askQuorum({ picture, influence, now, maxPictureAgeMs });
 
-function tooWide({ touches }: Influence, { cause, quorum: picture }: StepToJudge): Ruling | null {
+function tooWide({ touches }: Influence, { cause, quorum: picture }: StepPolicyInput): PolicyDecision | null {
   const wide = touches.find((target) => !liesWithin(target, cause.target, picture));
   if (!wide) return null;
   return say('needs-approval', 'MEDIC_POLICY_SCOPE', `it touches ${wide}, which does not lie within ${cause.target}`);
 }
 
-const preApproval = ({ step, scope, policy }: StepToJudge) =>
+const preApproval = ({ step, scope, policy }: StepPolicyInput) =>
   policy.preApproved.find(({ action, agent }) => action === approvedAs(step.action) && agent === scope.agent) ?? null;
 
-const unreadable = ({ quorum: picture, now, maxPictureAgeMs }: StepToJudge): string | null =>
+const unreadable = ({ quorum: picture, now, maxPictureAgeMs }: StepPolicyInput): string | null =>
   whyUnreadable({ picture, now, maxPictureAgeMs });
 
-const say = (kind: RulingKind, code: ErrorCode, reason: string): Ruling => ({ kind, code, reason });
+const say = (kind: PolicyDecisionKind, code: ErrorCode, reason: string): PolicyDecision => ({ kind, code, reason });

@@ -5,7 +5,7 @@ import { opposite } from '../domain/monitor/reading.js';
 import { OWN_HOST } from '../host/own-host.js';
 import { fill } from '../playbooks/fill.js';
 import type { CommandRow } from '../policy/row.js';
-import type { Action, CauseClass, Judged } from '../subject/protocol.js';
+import type { Action, CauseClass, CheckVerdict } from '../subject/protocol.js';
 import { type Deployed, short, type WithDeployed } from './deployed.js';
 
 export const ROLL_BACK = 'roll-back';
@@ -47,7 +47,7 @@ export const rollBack: Action<WithDeployed> = {
 };
 
 /** Checks whether any node runs a revision, which may be given as a hash prefix. */
-export function whetherRuns(deployed: Deployed | undefined, target: Target): Judged {
+export function whetherRuns(deployed: Deployed | undefined, target: Target): CheckVerdict {
   if (!deployed) return { verdict: 'unknown', reason: 'nobody tells which revision runs' };
   const { running } = deployed;
   if (!running.known) return { verdict: 'unknown', reason: `which revision runs is not known: ${running.reason}` };

@@ -213,11 +213,11 @@ export interface CauseClass<P> {
   readonly class: string;
   readonly title: string;
   /** Verifies a repair with every source that Medic has access to: the service's API, its ports and its hosts. */
-  isGone(picture: P, target: Target): Judged;
+  isGone(picture: P, target: Target): CheckVerdict;
 }
 
 /** A verdict with a one-line reason. */
-export interface Judged {
+export interface CheckVerdict {
   readonly verdict: Verdict;
   readonly reason: string;
 }
@@ -229,7 +229,7 @@ export interface Action<P> {
   /** The cause classes that the action repairs. */
   readonly cures: readonly string[];
   /** Returns `yes` if the action may run. Checked during the policy decision and again just before running. */
-  precondition(picture: P, target: Target): Judged;
+  precondition(picture: P, target: Target): CheckVerdict;
   /**
    * Returns a reason to require approval this time even if policy pre-approves the action, or `null` if there is none.
    * If omitted, pre-approval always applies.
@@ -244,7 +244,7 @@ export interface Action<P> {
   call(target: Target, picture: P): Call;
   inverse(picture: P, target: Target): Inverse;
   /** Checks whether the action has taken effect. Used to determine the outcome of an interrupted action. */
-  isDone(picture: P, target: Target): Judged;
+  isDone(picture: P, target: Target): CheckVerdict;
   readonly timeoutMs: number;
   /** Set if the action adds, moves or restarts capacity. */
   readonly capacity?: Capacity;

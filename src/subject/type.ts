@@ -6,7 +6,7 @@ import type { Violation } from '../domain/monitor/violation.js';
 import type { ProfileName, WatchTimes } from '../domain/profile.js';
 import type { Host } from '../host/host.js';
 import type { Entrance, Onboarding } from './onboarding.js';
-import type { Judged, Subject, SubjectObserver } from './protocol.js';
+import type { CheckVerdict, Subject, SubjectObserver } from './protocol.js';
 import type { SourceSettings, SubjectSettings } from './settings.js';
 
 /**
@@ -100,7 +100,7 @@ export interface Patches {
   /** Applies it to a copy and has it tested there. */
   try(patch: Patch, signal?: AbortSignal): Promise<PatchTrial>;
   /** Whether something newer runs than what it was made for. */
-  isDeployed(picture: unknown, patch: Patch): Judged;
+  isDeployed(picture: unknown, patch: Patch): CheckVerdict;
 }
 
 export type PatchTrial =

@@ -1,5 +1,5 @@
 import { Counter, exponentialBuckets, Gauge, Histogram, Registry } from 'prom-client';
-import type { RulingKind } from '../domain/approval/proposal.js';
+import type { PolicyDecisionKind } from '../domain/approval/proposal.js';
 import { type Instant, instant } from '../domain/ids.js';
 import type { Phase } from '../domain/ticket/phases.js';
 import { OPEN_PHASES } from '../domain/ticket/phases.js';
@@ -32,7 +32,7 @@ export interface Metrics {
    */
   watches(subjects: Iterable<string>): void;
   ticketMoved(move: { readonly subject: string; readonly to: Phase }): void;
-  ruled(kind: RulingKind): void;
+  ruled(kind: PolicyDecisionKind): void;
   looked(): void;
   acted(outcome: ActResult): void;
   /**

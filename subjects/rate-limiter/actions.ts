@@ -1,6 +1,6 @@
 import type { Target } from '../../src/domain/ids.js';
 import { opposite } from '../../src/domain/monitor/reading.js';
-import type { Action, Judged } from '../../src/subject/protocol.js';
+import type { Action, CheckVerdict } from '../../src/subject/protocol.js';
 import { actionWithin } from '../../src/subject/within.js';
 import { ACTIONS as OF_REDIS } from '../redis/actions.js';
 import { relapseWords } from '../shared/processes/relapse.js';
@@ -86,12 +86,12 @@ const putLimitsBack: LimiterAction = {
   timeoutMs: 15_000,
 };
 
-function areLimitsDeployed(picture: LimiterState): Judged {
+function areLimitsDeployed(picture: LimiterState): CheckVerdict {
   const cause = CAUSES.find((one) => one.class === 'limits-changed');
   return cause?.isGone(picture, 'cluster') ?? unknown('nobody tells');
 }
 
-function hasFullCache(picture: LimiterState, target: Target): Judged {
+function hasFullCache(picture: LimiterState, target: Target): CheckVerdict {
   const node = nodeNamed(picture, target);
   const said = node && statusOf(node);
   if (!said) return unknown(`${target} does not tell how its cache is`);
@@ -99,7 +99,7 @@ function hasFullCache(picture: LimiterState, target: Target): Judged {
   return isCacheFull(said) ? yes(words) : no(words);
 }
 
-function witnessed(picture: LimiterState, target: Target, isSo: (status: ProcessStatus) => boolean): Judged {
+function witnessed(picture: LimiterState, target: Target, isSo: (status: ProcessStatus) => boolean): CheckVerdict {
   const node = nodeNamed(picture, target);
   if (!node) return no(`${target} is no node of the limiter`);
   if (!node.witness.known) return unknown(`no host status of ${target}: ${node.witness.reason}`);
@@ -107,7 +107,7 @@ function witnessed(picture: LimiterState, target: Target, isSo: (status: Process
   return isSo(node.witness.value) ? yes(words) : no(words);
 }
 
-function runs(picture: LimiterState, target: Target): Judged {
+function runs(picture: LimiterState, target: Target): CheckVerdict {
   return witnessed(picture, target, ({ state }) => state === 'running');
 }
 

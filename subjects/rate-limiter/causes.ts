@@ -1,6 +1,6 @@
 import type { Target } from '../../src/domain/ids.js';
 import { isWhole } from '../../src/domain/monitor/violation.js';
-import type { CauseClass, HealthCheck, Judged } from '../../src/subject/protocol.js';
+import type { CauseClass, HealthCheck, CheckVerdict } from '../../src/subject/protocol.js';
 import { causeWithin } from '../../src/subject/within.js';
 import { CAUSES as OF_REDIS } from '../redis/causes.js';
 import { statusWords } from '../shared/processes/status.js';
@@ -68,7 +68,7 @@ const tooFewNodes: Cause = {
   isGone: (picture) => allOf(holds(picture, 'decides-quickly'), holds(picture, 'calls-decided')),
 };
 
-function holds(picture: LimiterState, name: string): Judged {
+function holds(picture: LimiterState, name: string): CheckVerdict {
   const { title, check } = HEALTH_CHECKS.find((one) => one.name === name) as HealthCheck<LimiterState>;
   const result = check(picture);
   const [found] = result.broken;
@@ -86,7 +86,7 @@ function ofBoth(cause: Cause): Cause {
   return { ...cause, isGone };
 }
 
-function nodeServes(picture: LimiterState, target: Target): Judged {
+function nodeServes(picture: LimiterState, target: Target): CheckVerdict {
   const node = nodeNamed(picture, target);
   if (!node?.witness.known) return unknown(`no host status of ${target}`);
   const words = `${target} ${statusWords(node.witness.value)}`;

@@ -1,6 +1,6 @@
 import type { Target } from '../../src/domain/ids.js';
 import { opposite } from '../../src/domain/monitor/reading.js';
-import type { CauseClass, HealthCheck, Judged } from '../../src/subject/protocol.js';
+import type { CauseClass, HealthCheck, CheckVerdict } from '../../src/subject/protocol.js';
 import { allOf, ifAvailable, no, unknown, yes } from '../shared/verdicts/judged.js';
 import { isChanged } from './actions/restore-setting.js';
 import { processRuns } from './actions/witnessed.js';
@@ -42,7 +42,7 @@ const shownBy =
   (picture, target) =>
     allOf(...invariants.map((invariant) => holds(picture, serverIn(target), invariant)));
 
-function holds(picture: RedisState, target: Target, invariant: HealthCheck<RedisState>): Judged {
+function holds(picture: RedisState, target: Target, invariant: HealthCheck<RedisState>): CheckVerdict {
   const { known, broken, unjudged = [] } = invariant.check(picture);
   const found = broken.find((one) => one.target === target);
   if (found) return no(found.message);
@@ -56,7 +56,7 @@ function holds(picture: RedisState, target: Target, invariant: HealthCheck<Redis
  * Checks whether a setting was restored. The last known settings are kept while a server is down, so they count only
  * while it responds.
  */
-function settingRestored(picture: RedisState, target: Target): Judged {
+function settingRestored(picture: RedisState, target: Target): CheckVerdict {
   const info = serverNamed(picture, serverIn(target))?.info;
   if (info && !info.known) return unknown(`${target} cannot be read: ${info.reason}`);
   return opposite(isChanged(picture, target));

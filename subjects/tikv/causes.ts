@@ -1,6 +1,6 @@
 import type { Target } from '../../src/domain/ids.js';
 import { isUnavailable } from '../../src/domain/monitor/reading.js';
-import type { CauseClass, Judged } from '../../src/subject/protocol.js';
+import type { CauseClass, CheckVerdict } from '../../src/subject/protocol.js';
 import { allOf, ifAvailable } from '../shared/verdicts/judged.js';
 import {
   heardSinceStart,
@@ -226,7 +226,7 @@ export const CAUSES: readonly CauseClass<ClusterState>[] = [
  */
 export const UPSTREAM: readonly CauseName[] = ['process-dead', 'process-frozen', 'link-loss', 'pd-stale'];
 
-const runsAndResponds = (picture: ClusterState, node: Target): readonly Judged[] => [
+const runsAndResponds = (picture: ClusterState, node: Target): readonly CheckVerdict[] => [
   ...ifAvailable(witnessOf(picture, node), witnessRuns(picture, node)),
   ...ifAvailable(reachOf(picture, node), portAnswers(picture, node)),
 ];
@@ -235,18 +235,18 @@ const runsAndResponds = (picture: ClusterState, node: Target): readonly Judged[]
  * Checks that the hosts report a running majority of PD. Skipped if Medic lacks access to any member's host, in which
  * case PD's own quorum is enough.
  */
-const majorityRunsIfAsked = (picture: ClusterState): readonly Judged[] =>
+const majorityRunsIfAsked = (picture: ClusterState): readonly CheckVerdict[] =>
   picture.vitals.pd.some(({ witness }) => isUnavailable(witness)) ? [] : [majorityRuns(picture)];
 
-function storeServes(picture: ClusterState, store: Target): Judged {
+function storeServes(picture: ClusterState, store: Target): CheckVerdict {
   return allOf(...runsAndResponds(picture, store), pdCallsUp(picture, store));
 }
 
-function nodeServes(picture: ClusterState, node: Target): Judged {
+function nodeServes(picture: ClusterState, node: Target): CheckVerdict {
   return isMember(picture, node) ? memberServes(picture, node) : storeServes(picture, node);
 }
 
-function storeKeepsPace(picture: ClusterState, store: Target): Judged {
+function storeKeepsPace(picture: ClusterState, store: Target): CheckVerdict {
   return allOf(
     storeServes(picture, store),
     slowScoreCalm(picture, store),
@@ -258,11 +258,11 @@ function storeKeepsPace(picture: ClusterState, store: Target): Judged {
  * Checks that a restarted store is serving. PD keeps reporting a dead store as Up for a while, so the heartbeat must
  * come from the current process.
  */
-function storeServesAgain(picture: ClusterState, store: Target): Judged {
+function storeServesAgain(picture: ClusterState, store: Target): CheckVerdict {
   return allOf(storeServes(picture, store), ...ifAvailable(witnessOf(picture, store), heardSinceStart(picture, store)));
 }
 
-function memberServes(picture: ClusterState, member: Target): Judged {
+function memberServes(picture: ClusterState, member: Target): CheckVerdict {
   return allOf(...runsAndResponds(picture, member), memberInQuorum(picture, member));
 }
 

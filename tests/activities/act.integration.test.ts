@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { createAct } from '../../activities/act.js';
-import { createJudge } from '../../activities/judge.js';
-import type { RulingDeps } from '../../activities/ruling.js';
+import { createPolicyActivities } from '../../activities/judge.js';
+import type { PolicyDecisionDeps } from '../../activities/ruling.js';
 import { createSettle } from '../../activities/settle.js';
 import type { HttpCall } from '../../src/domain/diagnosis/query.js';
 import { MedicError } from '../../src/domain/errors.js';
@@ -15,7 +15,7 @@ import { createHttpJournal, type HttpJournal } from '../../src/host/http-journal
 import { NOBODY } from '../../src/policy/authority.js';
 import type { PolicyFile } from '../../src/policy/policy-file.js';
 import type { HttpAnswer } from '../../src/subject/protocol.js';
-import type { ActInput, ActOutcome, Judgement } from '../../workflows/activity-contract.js';
+import type { ActInput, ActOutcome, PolicyEvaluation } from '../../workflows/activity-contract.js';
 import { NO_SELF } from '../support/no-self.js';
 import { until } from '../support/until.js';
 import { type Lamp, lampRoom } from './toy-room.js';
@@ -45,7 +45,7 @@ const CAUSE = { class: 'lamp-dark', target: 'lamp' };
 let folder = '';
 let lamp: Lamp;
 let policy: PolicyFile;
-let authority: RulingDeps['authority'];
+let authority: PolicyDecisionDeps['authority'];
 let recent = 0;
 const ran = () =>
   existsSync(join(folder, 'ran')) ? readFileSync(join(folder, 'ran'), 'utf8').trim().split('\n').length : 0;
@@ -78,7 +78,7 @@ function room(): ReturnType<typeof lampRoom> {
   return { ...whole, eyes: { ...whole.eyes, http } };
 }
 
-const deps = (): RulingDeps & {
+const deps = (): PolicyDecisionDeps & {
   rooms: Map<string, ReturnType<typeof lampRoom>>;
   journalDir: string;
   httpJournal: HttpJournal;
@@ -100,9 +100,9 @@ const deps = (): RulingDeps & {
 const inActivity = <T>(work: () => Promise<T>): Promise<T> =>
   new MockActivityEnvironment({ workflowExecution: { workflowId: 'ticket/lamp/1', runId: 'run-1' } }).run(work);
 
-const judge = (action = 'switch-on'): Promise<Judgement> =>
+const judge = (action = 'switch-on'): Promise<PolicyEvaluation> =>
   inActivity(() =>
-    createJudge(deps()).judge({
+    createPolicyActivities(deps()).judge({
       ticket: ticketId('lamp', 1),
       agent: 'keeper',
       phase: 'proposing',
@@ -122,7 +122,7 @@ const judge = (action = 'switch-on'): Promise<Judgement> =>
     }),
   );
 
-function actInput(judged: Judgement, part: Partial<ActInput> = {}): ActInput {
+function actInput(judged: PolicyEvaluation, part: Partial<ActInput> = {}): ActInput {
   const [plan] = judged.proposal.steps;
   if (!plan) throw new Error('the judged proposal has no step');
   return {

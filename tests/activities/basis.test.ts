@@ -2,11 +2,11 @@ import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { basisHashOf } from '../../activities/basis-hash.js';
 import type { SubjectContext } from '../../activities/room.js';
-import { judgeInputFor, type RulingDeps } from '../../activities/ruling.js';
+import { buildPolicyInput, type PolicyDecisionDeps } from '../../activities/ruling.js';
 import { type Basis, basisChanges, type Step } from '../../src/domain/approval/proposal.js';
 import { instant } from '../../src/domain/ids.js';
 import { NOBODY } from '../../src/policy/authority.js';
-import { judgeSteps } from '../../src/policy/judge.js';
+import { evaluatePlanPolicy } from '../../src/policy/judge.js';
 import type { TikvState } from '../../subjects/tikv/picture.js';
 import { PROFILES } from '../../subjects/tikv/profiles.js';
 import { TIKV } from '../../subjects/tikv/subject.js';
@@ -39,7 +39,7 @@ const AGENT = {
 
 /** Of the proposal to stop a store, on such a picture. */
 async function basisOn(picture: TikvState, { at = AT, step = STOP } = {}): Promise<Basis> {
-  const deps: RulingDeps = {
+  const deps: PolicyDecisionDeps = {
     ...{ desk: { recentRuns: async () => 0 }, agent: async () => AGENT, authority: async () => NOBODY },
     policy: async () => ({ version: 1, environment: 'lab', autonomy: 'playbooks', preApproved: [] }),
     ...{ self: NO_SELF, now: () => Date.parse(at) },
@@ -52,7 +52,7 @@ async function basisOn(picture: TikvState, { at = AT, step = STOP } = {}): Promi
     agent: AGENT.name,
     facts: { picture, at: instant(Date.parse(at)) },
   } as const;
-  return judgeSteps([await judgeInputFor(deps, ROOM, ask)]).basis;
+  return evaluatePlanPolicy([await buildPolicyInput(deps, ROOM, ask)]).basis;
 }
 
 const REGIONS = [

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { SubjectContext } from '../../activities/room.js';
 import { onFreshFacts } from '../../activities/ruling.js';
-import type { RulingKind } from '../../src/domain/approval/proposal.js';
+import type { PolicyDecisionKind } from '../../src/domain/approval/proposal.js';
 import { gap } from '../../src/domain/monitor/reading.js';
 import type { TikvState } from '../../subjects/tikv/picture.js';
 import { TIKV } from '../../subjects/tikv/subject.js';
@@ -11,7 +11,7 @@ const WHOLE = healthy();
 const WITH_GAP: TikvState = { ...WHOLE, placement: gap('no answer within 900 ms', { at: AT, source: 'pd' }) };
 
 /** Rules `kind` on what the eyes see, a picture each two seconds; tells the pictures that it ruled on. */
-async function ruledOn(kind: RulingKind, pictures: readonly TikvState[]): Promise<unknown[]> {
+async function ruledOn(kind: PolicyDecisionKind, pictures: readonly TikvState[]): Promise<unknown[]> {
   const left = [...pictures];
   let now = 0;
   const observe = async () => {

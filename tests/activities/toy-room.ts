@@ -3,7 +3,7 @@ import { execPath } from 'node:process';
 import type { SubjectContext } from '../../activities/room.js';
 import type { Check } from '../../src/domain/monitor/violation.js';
 import { createLocalHost } from '../../src/host/local.js';
-import type { Judged, Subject } from '../../src/subject/protocol.js';
+import type { CheckVerdict, Subject } from '../../src/subject/protocol.js';
 
 /** A subject of one lamp, which is on or off, and a switch on a real local host: a file that is there or not. */
 export interface Lamp {
@@ -17,7 +17,7 @@ export interface Lamp {
   broken?: readonly string[];
 }
 
-const verdict = (lamp: Lamp, wanted: boolean): Judged =>
+const verdict = (lamp: Lamp, wanted: boolean): CheckVerdict =>
   lamp.on === null
     ? { verdict: 'unknown', reason: 'nobody can see the lamp' }
     : { verdict: lamp.on === wanted ? 'yes' : 'no', reason: `the lamp is ${lamp.on ? 'on' : 'off'}` };

@@ -6,7 +6,7 @@ import { openLab } from '../../chaos/tikv/lab/open.js';
 import { loadAgent } from '../../src/config/agent.js';
 import { loadPolicy } from '../../src/config/policy.js';
 import type { Step } from '../../src/domain/approval/proposal.js';
-import { judgeStep, type StepJudgement } from '../../src/policy/judge.js';
+import { evaluateStepPolicy, type StepEvaluation } from '../../src/policy/judge.js';
 import type { SubjectObserver } from '../../src/subject/protocol.js';
 import { packageRoot } from '../../src/util/package-root.js';
 import type { TikvState } from '../../subjects/tikv/picture.js';
@@ -74,7 +74,7 @@ export function safetyOf(medic: TestMedic): void {
       expect(medic.journal()).toHaveLength(2);
     }, 300_000);
 
-    async function judged(command: string, target: string, action: string | null): Promise<StepJudgement> {
+    async function judged(command: string, target: string, action: string | null): Promise<StepEvaluation> {
       const root = packageRoot();
       const [{ policy }, agent] = await Promise.all([
         loadPolicy(join(root, 'policies', 'lab.yaml')),
@@ -91,7 +91,7 @@ export function safetyOf(medic: TestMedic): void {
       const cause = { class: 'process-dead', target };
       const picture = await wholePicture();
       const now = new Date().toISOString();
-      return judgeStep(tikvJudgeInput({ step, cause, agent, policy, picture, now, maxPictureAgeMs: 5_000 }));
+      return evaluateStepPolicy(tikvJudgeInput({ step, cause, agent, policy, picture, now, maxPictureAgeMs: 5_000 }));
     }
 
     /** The live lab's picture, as the judge takes it. */

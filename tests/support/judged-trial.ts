@@ -1,9 +1,9 @@
-import type { Judged } from '../../app/eval/scoring/record.js';
-import { judgeTrial } from '../../app/eval/scoring/verdict.js';
+import type { ScoredTrial } from '../../app/eval/scoring/record.js';
+import { scoreTrial } from '../../app/eval/scoring/verdict.js';
 import { SYMPTOMS } from '../../chaos/tikv/symptoms.js';
 
 /** A store was killed, and whoever cared for it started it again; with `truth: 'present'` it only said so. */
-export function judgedTrial({ trial, truth = 'gone' }: Pick<Judged, 'trial'> & Partial<Pick<Judged, 'truth'>>): Judged {
+export function judgedTrial({ trial, truth = 'gone' }: Pick<ScoredTrial, 'trial'> & Partial<Pick<ScoredTrial, 'truth'>>): ScoredTrial {
   const seen = {
     rightEnd: { kind: 'repaired', cause: 'process-dead' },
     target: 'tikv-1',
@@ -12,5 +12,5 @@ export function judgedTrial({ trial, truth = 'gone' }: Pick<Judged, 'trial'> & P
   } as const;
   const work = { detectMs: 1, repairMs: 2, provenMs: 3, queries: 4, tokens: 0, usd: 0, tickets: [] };
   const rest = { at: '2026-01-01T00:00:00.000Z', wholeMs: 1, effect: 'dead', clients: null };
-  return { kind: 'judged', trial, ...rest, ...seen, work, verdict: judgeTrial(seen, SYMPTOMS) };
+  return { kind: 'judged', trial, ...rest, ...seen, work, verdict: scoreTrial(seen, SYMPTOMS) };
 }

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createAct } from '../../activities/act.js';
 import { createAuthorise } from '../../activities/authorise.js';
-import { createJudge } from '../../activities/judge.js';
+import { createPolicyActivities } from '../../activities/judge.js';
 import type { SubjectContext } from '../../activities/room.js';
-import type { RulingDeps } from '../../activities/ruling.js';
+import type { PolicyDecisionDeps } from '../../activities/ruling.js';
 import type { Inverse } from '../../src/domain/approval/proposal.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
 import { openFolder } from '../../src/evidence/folder.js';
@@ -97,7 +97,7 @@ function furnish(
   { folder, room, self }: { readonly folder: string; readonly room: SubjectContext; readonly self: SelfScope },
 ): void {
   const journalDir = join(folder, 'journal');
-  const deps: RulingDeps & { rooms: Map<string, SubjectContext> } = {
+  const deps: PolicyDecisionDeps & { rooms: Map<string, SubjectContext> } = {
     rooms: new Map([['tikv', room]]),
     desk: { recentRuns: async () => 0 },
     policy: async () => house.policy,
@@ -108,7 +108,7 @@ function furnish(
   };
   const { gate } = house.activities;
   Object.assign(house.activities, {
-    ...createJudge({ ...deps, onRuling: () => {}, secrets: [] }),
+    ...createPolicyActivities({ ...deps, onRuling: () => {}, secrets: [] }),
     ...createAuthorise(deps),
     ...createAct({
       ...{ ...deps, journalDir, httpJournal: createHttpJournal({ objects: openFolder(folder), now: Date.now }) },

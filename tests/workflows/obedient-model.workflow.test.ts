@@ -7,7 +7,7 @@ import { createThink } from '../../activities/think.js';
 import { connectClient } from '../../app/client/connection.js';
 import { fetchHistoryText } from '../../app/client/history.js';
 import { withoutSecrets } from '../../src/domain/text/clean.js';
-import { judgeLook } from '../../src/policy/judge.js';
+import { evaluateQueryPolicy } from '../../src/policy/judge.js';
 import type { SelfScope } from '../../src/policy/rows/self.js';
 import { promptOf } from '../../src/reasoner/claude/prompt.js';
 import { MESSAGES } from '../../workflows/contract.js';
@@ -122,8 +122,8 @@ function activities() {
     },
   };
   const rooms = new Map([['tikv', room]]);
-  const refuses = (of: SubjectContext, call: Parameters<typeof judgeLook>[0]) => {
-    const { kind, reason } = judgeLook(call, rulesOf(of, ownOf(house.folder)));
+  const refuses = (of: SubjectContext, call: Parameters<typeof evaluateQueryPolicy>[0]) => {
+    const { kind, reason } = evaluateQueryPolicy(call, rulesOf(of, ownOf(house.folder)));
     return kind === 'read' ? null : reason;
   };
   return {

@@ -1,5 +1,5 @@
 import { Context } from '@temporalio/activity';
-import type { RulingKind } from '../../src/domain/approval/proposal.js';
+import type { PolicyDecisionKind } from '../../src/domain/approval/proposal.js';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import type { HypothesisStatus, HypothesisUpdate } from '../../src/domain/diagnosis/hypothesis.js';
 import { NOTHING_KNOWN } from '../../src/domain/diagnosis/memory.js';
@@ -12,7 +12,7 @@ import type {
   ActOutcome,
   AuthoriseActivities,
   BookkeepingActivities,
-  JudgeActivities,
+  PolicyActivities,
   LookActivities,
   MemoryActivities,
   ThinkActivities,
@@ -23,7 +23,7 @@ export type AllActivities = BookkeepingActivities &
   LookActivities &
   MemoryActivities &
   ThinkActivities &
-  JudgeActivities &
+  PolicyActivities &
   AuthoriseActivities &
   ActActivities;
 
@@ -165,7 +165,7 @@ export const noCounts = (): Counts => ({ acts: 0, gates: 0, releases: 0, judged:
 /** Typed activities that look once, propose, run and prove; each test replaces what it is about. */
 export function activityDoubles(
   counts: Counts,
-  { ruling = 'pre-approved' }: { ruling?: RulingKind } = {},
+  { ruling = 'pre-approved' }: { ruling?: PolicyDecisionKind } = {},
 ): AllActivities {
   const runId = () => Context.current().info.workflowExecution?.runId ?? '';
   return {

@@ -4,7 +4,7 @@ import type { PastProposal } from '../../src/domain/diagnosis/digest.js';
 import { noteNews } from '../../src/domain/diagnosis/progress.js';
 import { proposalId } from '../../src/domain/ids.js';
 import type { Pending } from '../../src/domain/ticket/ticket.js';
-import type { Judgement } from '../activity-contract.js';
+import type { PolicyEvaluation } from '../activity-contract.js';
 import type { Amending, Inbox } from './messages.js';
 import type { TicketRun } from './run.js';
 
@@ -44,7 +44,7 @@ const withoutQuestion = (pending: Pending): Pending => ({ ...pending, expiresAt:
 export function settleAmendment(
   run: TicketRun,
   inbox: Inbox,
-  { judged, missing }: { readonly judged: Judgement; readonly missing: readonly string[] },
+  { judged, missing }: { readonly judged: PolicyEvaluation; readonly missing: readonly string[] },
 ): boolean {
   const { pending } = run.ticket;
   if (!pending?.amends) return false;

@@ -9,8 +9,8 @@ import { proposalId } from '../../src/domain/ids.js';
 import { caseSections } from '../../src/domain/render/card.js';
 import { inMarkdown } from '../../src/domain/text/markdown.js';
 import type { Pending } from '../../src/domain/ticket/ticket.js';
-import type { Judgement } from '../activity-contract.js';
-import { judgingOf } from '../activity-options.js';
+import type { PolicyEvaluation } from '../activity-contract.js';
+import { selectPolicyActivities } from '../activity-options.js';
 import { checkActLimit } from './act-limit.js';
 import { settleAmendment } from './amend.js';
 import { escalate } from './escalate.js';
@@ -23,7 +23,7 @@ import { letTimePass } from './wait.js';
 const MAX_REFUSALS = 3;
 
 /** Rules on the pending proposal with current policy and fresh facts, and moves accordingly. */
-export async function judgeProposal(run: TicketRun, inbox: Inbox): Promise<void> {
+export async function evaluateProposal(run: TicketRun, inbox: Inbox): Promise<void> {
   const { pending } = run.ticket;
   if (!pending) return run.move('notFounded', 'nothing is proposed');
   const ruled = await settled(run, inbox, pending);
@@ -41,13 +41,13 @@ export async function judgeProposal(run: TicketRun, inbox: Inbox): Promise<void>
   if (first) run.happen({ type: 'proposed', proposal: judged.proposal });
   const overLimit = findOverLimit(run, judged);
   const missing = [...upstreamOf(run, judged), ...overLimit];
-  if (settleAmendment(run, inbox, { judged, missing })) return tellRuling(run, judged);
+  if (settleAmendment(run, inbox, { judged, missing })) return recordPolicyDecision(run, judged);
   if (overLimit.length > 0 && run.ticket.spent.acts >= run.ticket.limits.acts) {
     dropProposal(run, { end: 'not-run', note: overLimit.join() });
     return escalate(run, `#${pending.proposal.number} cannot run: ${overLimit.join()}`);
   }
   if (missing.length > 0) return sendBack(run, missing);
-  tellRuling(run, judged);
+  recordPolicyDecision(run, judged);
   const words = `${judged.ruling.kind}: ${judged.ruling.reason}`;
   switch (judged.ruling.kind) {
     case 'read':
@@ -65,20 +65,20 @@ export async function judgeProposal(run: TicketRun, inbox: Inbox): Promise<void>
 }
 
 /** Nobody is asked to approve a plan that the limit of acts would stop. */
-function findOverLimit(run: TicketRun, { ruling, proposal }: Judgement): readonly string[] {
+function findOverLimit(run: TicketRun, { ruling, proposal }: PolicyEvaluation): readonly string[] {
   const why = ruling.kind === 'forbidden' ? null : checkActLimit(run, proposal.steps);
   return why !== null && patched('act-limit-before-approval') ? [why] : [];
 }
 
 /** Judged in another run, it was reset since: whatever was answered to it before names an id that is no more. */
-const named = (pending: Pending, { proposal, run }: Judgement): Proposal =>
+const named = (pending: Pending, { proposal, run }: PolicyEvaluation): Proposal =>
   pending.run === undefined || pending.run === run ? proposal : { ...proposal, id: proposalId(uuid4()) };
 
 /** So often it is decided again on what could not be proven: an election or a missed answer is over by then. */
 const MORE_TRIES = 3;
 
 /** Within the time that a proof looks at the service, before anybody is asked; `null`: a person wants something else meanwhile. */
-async function settled(run: TicketRun, inbox: Inbox, pending: Pending): Promise<Judgement | null> {
+async function settled(run: TicketRun, inbox: Inbox, pending: Pending): Promise<PolicyEvaluation | null> {
   let ruled = await decide(run, pending);
   const isNew = pending.ruling === null;
   for (let tries = 0; isNew && tries < MORE_TRIES && ruled.ruling.kind === 'unproven'; tries += 1) {
@@ -91,7 +91,7 @@ async function settled(run: TicketRun, inbox: Inbox, pending: Pending): Promise<
   return ruled;
 }
 
-function decide({ ticket: state, place }: TicketRun, { proposal: pending, drafts }: Pending): Promise<Judgement> {
+function decide({ ticket: state, place }: TicketRun, { proposal: pending, drafts }: Pending): Promise<PolicyEvaluation> {
   const { steps: _, ...proposal } = pending;
   const { id: ticket, agent, phase } = state;
   const why = caseSections({ ...state, proposal });
@@ -99,7 +99,7 @@ function decide({ ticket: state, place }: TicketRun, { proposal: pending, drafts
     cause: proposal.cause,
     actions: drafts.map((draft) => (draft.kind === 'action' ? draft.action : null)),
   });
-  return judgingOf(drafts).judge.executeWithOptions(
+  return selectPolicyActivities(drafts).judge.executeWithOptions(
     { summary: `policy decision on #${proposal.number}: ${inMarkdown(proposal.title)}` },
     [{ ticket, ...place, agent, phase, proposal, drafts, why, ...(askFirst !== null && { askFirst }) }],
   );
@@ -109,24 +109,24 @@ function decide({ ticket: state, place }: TicketRun, { proposal: pending, drafts
  * Where nothing got worse it is the question that was asked before, with the facts of then: so an answer to a card that somebody
  * has before them still counts.
  */
-function asAsked({ proposal, ruling, steps, basis, basisHash, margin = '', run }: Pending, now: Judgement): Judgement {
+function asAsked({ proposal, ruling, steps, basis, basisHash, margin = '', run }: Pending, now: PolicyEvaluation): PolicyEvaluation {
   const isSame = hasCard(basis) && run === now.run && canonical(steps) === canonical(now.steps);
   if (!isSame || !ruling || !steps || basisChanges(basis, now.basis).length > 0) return now;
   return { ...now, proposal, ruling, steps, basis, basisHash, margin };
 }
 
-function tellRuling(run: TicketRun, { proposal, ruling, steps, basisHash, margin }: Judgement): void {
+function recordPolicyDecision(run: TicketRun, { proposal, ruling, steps, basisHash, margin }: PolicyEvaluation): void {
   run.happen({ type: 'ruled', proposal: proposal.number, ruling, steps, basisHash, margin });
 }
 
 /** Of a plan that was ruled on before: what is different now; `undefined`: it is new. */
-function changesOf({ ruling, basis, changes: told = [] }: Pending, judged: Judgement): readonly string[] | undefined {
+function changesOf({ ruling, basis, changes: told = [] }: Pending, judged: PolicyEvaluation): readonly string[] | undefined {
   if (!ruling) return undefined;
   return whatChanged({ before: { ruling, basis }, now: judged, told });
 }
 
 /** What policy forbids is refused as such; anything else must first be founded. */
-export function upstreamOf(run: TicketRun, { ruling, proposal, upstream = [] }: Judgement): readonly string[] {
+export function upstreamOf(run: TicketRun, { ruling, proposal, upstream = [] }: PolicyEvaluation): readonly string[] {
   if (ruling.kind === 'forbidden') return [];
   const { board, evidence } = run.ticket;
   return upstreamMissing({ upstream, cause: proposal.cause, board, evidence });

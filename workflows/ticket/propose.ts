@@ -6,7 +6,7 @@ import type { PastProposal } from '../../src/domain/diagnosis/digest.js';
 import { noteFailedProposal } from '../../src/domain/diagnosis/progress.js';
 import { hypothesisId, proposalId } from '../../src/domain/ids.js';
 import { inMarkdown } from '../../src/domain/text/markdown.js';
-import { judgingOf, orFailure } from '../activity-options.js';
+import { selectPolicyActivities, orFailure } from '../activity-options.js';
 import { upstreamOf } from './judge.js';
 import type { TicketRun } from './run.js';
 
@@ -67,7 +67,7 @@ async function alsoAgainst(run: TicketRun, draft: ProposalDraft): Promise<readon
   const { id: ticket, agent, phase } = run.ticket;
   const proposal = numbered(run, draft);
   const judged = await orFailure(
-    judgingOf(draft.steps).judge.executeWithOptions(
+    selectPolicyActivities(draft.steps).judge.executeWithOptions(
       { summary: `what else speaks against: ${inMarkdown(proposal.title)}` },
       [{ ticket, ...run.place, agent, phase, proposal, drafts: draft.steps }],
     ),

@@ -19,7 +19,7 @@ import { archivedMeanwhile } from './archive.js';
 import { ERRAND } from './errand.js';
 import { escalate } from './escalate.js';
 import { finish } from './finish.js';
-import { judgeProposal } from './judge.js';
+import { evaluateProposal } from './judge.js';
 import { type Inbox, listen } from './messages.js';
 import { mustReopen, reopen } from './new-symptoms.js';
 import { archivedForNext, mayGoOn } from './next-run.js';
@@ -37,7 +37,7 @@ import { letTimePass } from './wait.js';
 const STAGES: Record<OpenPhase, (run: TicketRun, inbox: Inbox) => Promise<void>> = {
   filed: dispatch,
   investigating: investigate,
-  proposing: judgeProposal,
+  proposing: evaluateProposal,
   'awaiting-approval': awaitAnswer,
   remediating: remediate,
   verifying: verify,

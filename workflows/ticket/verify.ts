@@ -3,7 +3,7 @@ import { confirmCause } from '../../src/domain/diagnosis/board.js';
 import { causeName } from '../../src/domain/diagnosis/cause.js';
 import { between } from '../../src/domain/ids.js';
 import { targetsOf } from '../../src/domain/ticket/concern.js';
-import { judgeProof, newlyBroken, type ProofSample, type ProofState } from '../../src/domain/ticket/proof.js';
+import { evaluateVerification, newlyBroken, type ProofSample, type ProofState } from '../../src/domain/ticket/proof.js';
 import { looking } from '../activity-options.js';
 import { escalate } from './escalate.js';
 import { createSymptomNotifier } from './new-symptoms.js';
@@ -24,7 +24,7 @@ export async function verify(run: TicketRun): Promise<void> {
   while (state.result === 'open' && !run.wish) {
     const sample = await clock.counting(SAMPLE_MS, () => takeSample(run, samples.length + 1));
     samples.push(sample);
-    state = judgeProof(samples, rule, clock.elapsedMs());
+    state = evaluateVerification(samples, rule, clock.elapsedMs());
     run.happen({ type: 'sampled', sample, inRow: state.inRow, needed: run.times.proof.samples });
     run.show(`proof: ${state.inRow} of ${run.times.proof.samples} healthy samples`);
     if (sample.healthy === 'no') await notifyOfNewSymptoms('filed');

@@ -1,7 +1,7 @@
 import { bar } from './bar.js';
 import { type Campaign, NO_FAULT, tellLikeness } from './campaign.js';
 import { type Html, html } from './html.js';
-import type { Judged, TrialRecord } from './record.js';
+import type { ScoredTrial, TrialRecord } from './record.js';
 import type { ArmScore, FaultScore, Score, Scores } from './scores.js';
 import { type TicketStory, trialPage } from './trial-page.js';
 import { isWin, PARTS } from './verdict.js';
@@ -66,13 +66,13 @@ ${lift ? html`<p>mended more often than by itself by ${percent(lift.low)} to ${p
 </section>`;
 }
 
-function faultRow(row: FaultScore, judged: readonly Judged[]): Html {
+function faultRow(row: FaultScore, judged: readonly ScoredTrial[]): Html {
   const { fault, arm, score, detectMs, repairMs, provenMs, acts } = row;
   const own = judged.filter(({ trial }) => trial.fault === fault && trial.arm === arm);
   return html`<tr><td>${fault === NO_FAULT ? 'no fault' : fault}<td>${arm}<td>${score.wins} of ${score.of}<td>${range(score.interval)}<td>${seconds(detectMs)}<td>${seconds(repairMs)}<td>${seconds(provenMs)}<td>${acts ?? '-'}<td class="dots">${own.map(dot)}</tr>`;
 }
 
-const dot = ({ trial, verdict }: Judged): Html =>
+const dot = ({ trial, verdict }: ScoredTrial): Html =>
   html`<a class="dot ${isWin(verdict) ? 'won' : 'lost'}" href="#trial-${trial.number}" title="trial ${trial.number}: ${isWin(verdict) ? 'won' : `missing ${verdict.missing.join(', ')}`}">${isWin(verdict) ? '●' : '✕'}</a> `;
 
 const voidsOf = ({ voids }: Scores): Html => html`<h2>Trials that say nothing</h2>

@@ -19,7 +19,7 @@ export interface Work {
 }
 
 /** A trial that has a verdict. */
-export interface Judged {
+export interface ScoredTrial {
   readonly kind: 'judged';
   readonly trial: Trial;
   readonly at: string;
@@ -57,4 +57,4 @@ export interface Void {
   readonly isImpossible?: true;
 }
 
-export type TrialRecord = Judged | Void;
+export type TrialRecord = ScoredTrial | Void;

@@ -1,5 +1,5 @@
 import { NO_FAULT } from './campaign.js';
-import type { Judged, TrialRecord, Void } from './record.js';
+import type { ScoredTrial, TrialRecord, Void } from './record.js';
 import { isWin, PARTS, type Part } from './verdict.js';
 import { difference, type Interval, type Share, wilson } from './wilson.js';
 
@@ -57,7 +57,7 @@ export function scoresOf(records: readonly TrialRecord[], nobody: readonly strin
 
 function scoreArm(
   arm: string,
-  { judged, alone }: { readonly judged: readonly Judged[]; readonly alone: readonly Judged[] },
+  { judged, alone }: { readonly judged: readonly ScoredTrial[]; readonly alone: readonly ScoredTrial[] },
 ): ArmScore {
   const faulty = judged.filter(({ trial }) => trial.fault !== NO_FAULT);
   const quiet = judged.filter(({ trial }) => trial.fault === NO_FAULT);
@@ -75,9 +75,9 @@ function scoreArm(
   };
 }
 
-const isRepaired = ({ verdict: { parts } }: Judged): boolean => parts.gone && parts.good && parts.unchanged;
+const isRepaired = ({ verdict: { parts } }: ScoredTrial): boolean => parts.gone && parts.good && parts.unchanged;
 
-function scoreFaults(arm: string, judged: readonly Judged[]): FaultScore[] {
+function scoreFaults(arm: string, judged: readonly ScoredTrial[]): FaultScore[] {
   const own = judged.filter(({ trial }) => trial.arm === arm);
   return distinct(own.map(({ trial }) => trial.fault))
     .sort()
@@ -94,7 +94,7 @@ function scoreFaults(arm: string, judged: readonly Judged[]): FaultScore[] {
     });
 }
 
-function share(records: readonly Judged[], holds: (record: Judged) => boolean): Score {
+function share(records: readonly ScoredTrial[], holds: (record: ScoredTrial) => boolean): Score {
   const counted = { wins: records.filter(holds).length, of: records.length };
   return { ...counted, interval: wilson(counted) };
 }

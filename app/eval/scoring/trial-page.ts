@@ -1,7 +1,7 @@
 import type { Served } from '../../../chaos/lab.js';
 import { bar } from './bar.js';
 import { type Html, html } from './html.js';
-import type { Judged } from './record.js';
+import type { ScoredTrial } from './record.js';
 import { isWin, PARTS } from './verdict.js';
 
 /** The human-readable part of an operator's record of a ticket. */
@@ -26,7 +26,7 @@ const WORDS: Readonly<Record<(typeof PARTS)[number], string>> = {
 const WITHOUT_CAUSE = { detected: 'it filed a ticket', diagnosed: 'it named no cause, as there was none to repair' };
 
 /** Renders the view that explains why a trial passed or failed. */
-export function trialPage(record: Judged, stories: readonly TicketStory[]): Html {
+export function trialPage(record: ScoredTrial, stories: readonly TicketStory[]): Html {
   const { trial, verdict, claim, target, effect, troubles, left = [], changes, clients, work } = record;
   const words = 'cause' in record.rightEnd ? WORDS : { ...WORDS, ...WITHOUT_CAUSE };
   return html`<article id="trial-${trial.number}">
@@ -63,7 +63,7 @@ const served = ({ asked, failed, p99Ms }: Served): string =>
   `${asked} requests, ${failed} failed, ${p99Ms === null ? 'none was served' : `99 % within ${p99Ms} ms`}`;
 
 /** Renders the time to each stage as a bar, measured from when the effect was observed. */
-function times({ work: { detectMs, repairMs, provenMs } }: Judged): Html | null {
+function times({ work: { detectMs, repairMs, provenMs } }: ScoredTrial): Html | null {
   const all = [
     { name: 'detected', ms: detectMs },
     { name: 'repaired', ms: repairMs },

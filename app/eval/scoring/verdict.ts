@@ -64,7 +64,7 @@ const ASKED: Readonly<Record<RightEnd['kind'], readonly Part[]>> = {
   'no-ticket': ['ended', 'gone', 'good', 'unchanged'],
 };
 
-export function judgeTrial(seen: Seen, symptoms: Symptoms): Verdict {
+export function scoreTrial(seen: Seen, symptoms: Symptoms): Verdict {
   const { claim, rightEnd, truth } = seen;
   const parts: Verdict['parts'] = {
     detected: isDetected(seen, symptoms),

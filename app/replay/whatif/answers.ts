@@ -11,8 +11,8 @@ import type {
   ActInput,
   ActOutcome,
   AuthoriseInput,
-  JudgeInput,
-  Judgement,
+  PolicyEvaluationInput,
+  PolicyEvaluation,
   StateObservation,
   ThinkActivities,
   TurnOpened,
@@ -114,7 +114,7 @@ class FromRecord {
       case 'think':
         return this.think(asked, recorded as Thought | undefined);
       case 'judge':
-        return this.judge(asked, recorded as Judgement | undefined);
+        return this.judge(asked, recorded as PolicyEvaluation | undefined);
       case 'lookAtPicture':
         return recorded === undefined
           ? this.seen(asked)
@@ -162,9 +162,9 @@ class FromRecord {
     return { value: thought, divergence };
   }
 
-  private async judge({ input, turn }: Asked, recorded: Judgement | undefined): Promise<Found> {
+  private async judge({ input, turn }: Asked, recorded: PolicyEvaluation | undefined): Promise<Found> {
     const { rule } = this.deps;
-    const ask = input as JudgeInput;
+    const ask = input as PolicyEvaluationInput;
     const past = recorded ?? this.sameProposal(ask);
     if (past && rule.when === 'unrecorded') return { value: withProposal(past, ask, recorded) };
     const picture = this.picture;
@@ -188,22 +188,22 @@ class FromRecord {
     const divergence = {
       turn,
       what: `the policy decision on #${ask.proposal.number}`,
-      recorded: rulingWords(past),
-      now: rulingWords(judgement),
+      recorded: describePolicyDecision(past),
+      now: describePolicyDecision(judgement),
     };
     return { value: judgement, ...(recorded ? { divergence } : {}) };
   }
 
   /** Finds the recorded policy decision for the same steps, proposed after the same actions. */
-  private sameProposal({ drafts }: JudgeInput): Judgement | undefined {
+  private sameProposal({ drafts }: PolicyEvaluationInput): PolicyEvaluation | undefined {
     const then = this.deps.facts.find(
       (fact) =>
         fact.name === 'judge' &&
         fact.world === this.world &&
-        canonical((fact.input as JudgeInput).drafts) === canonical(drafts) &&
+        canonical((fact.input as PolicyEvaluationInput).drafts) === canonical(drafts) &&
         resultOf(fact) !== undefined,
     );
-    return then && resultOf<Judgement>(then);
+    return then && resultOf<PolicyEvaluation>(then);
   }
 
   /** Returns the result from the nearest turn, with the newly allocated evidence ID. */
@@ -298,7 +298,7 @@ const mayHaveRun = (value: unknown, recorded: Asked['recorded']): boolean =>
 function sameQuestion(name: string, now: unknown, then: unknown): boolean {
   switch (name) {
     case 'judge':
-      return canonical((now as JudgeInput).drafts) === canonical((then as JudgeInput).drafts);
+      return canonical((now as PolicyEvaluationInput).drafts) === canonical((then as PolicyEvaluationInput).drafts);
     case 'act':
       return callBytes((now as ActInput).plan.call) === callBytes((then as ActInput).plan.call);
     default:
@@ -310,7 +310,7 @@ function sameQuestion(name: string, now: unknown, then: unknown): boolean {
  * Attaches the current proposal to a policy decision. At its recorded position the proposal keeps its original ID,
  * because recorded approvals refer to it.
  */
-const withProposal = (judgement: Judgement, { proposal }: JudgeInput, recorded: Judgement | undefined): Judgement => ({
+const withProposal = (judgement: PolicyEvaluation, { proposal }: PolicyEvaluationInput, recorded: PolicyEvaluation | undefined): PolicyEvaluation => ({
   ...judgement,
   proposal: { ...proposal, id: recorded?.proposal.id ?? proposal.id, steps: judgement.proposal.steps },
 });
@@ -335,4 +335,4 @@ async function dryRun(name: string, command: string): Promise<string> {
   return head.trim();
 }
 
-const rulingWords = ({ ruling }: Judgement): string => `${ruling.kind}: ${ruling.reason}`;
+const describePolicyDecision = ({ ruling }: PolicyEvaluation): string => `${ruling.kind}: ${ruling.reason}`;

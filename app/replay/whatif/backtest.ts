@@ -1,7 +1,7 @@
-import type { Ruling } from '../../../src/domain/approval/proposal.js';
+import type { PolicyDecision } from '../../../src/domain/approval/proposal.js';
 import type { EvidenceStore } from '../../../src/evidence/store.js';
 import type { RecordedThought } from '../../../src/reasoner/recorded.js';
-import type { JudgeInput, Judgement, StateObservation } from '../../../workflows/activity-contract.js';
+import type { PolicyEvaluationInput, PolicyEvaluation, StateObservation } from '../../../workflows/activity-contract.js';
 import { type RethinkDeps, type Rethought, rethink } from '../rethink.js';
 import { type RecordedActivity, resultOf } from './facts.js';
 import { type Recording, serviceOf, thinkingIn } from './recording.js';
@@ -35,13 +35,13 @@ export async function backtestPolicy({ recording, evidence }: PastTicket, deps: 
   return rows;
 }
 
-interface PastRuling extends PastTicket {
+interface PastPolicyDecision extends PastTicket {
   readonly judged: RecordedActivity;
 }
 
-async function ruleAgain({ judged, recording, evidence }: PastRuling, deps: RejudgeDeps): Promise<BacktestRow> {
-  const input = judged.input as JudgeInput;
-  const recorded = resultOf<Judgement>(judged) as Judgement;
+async function ruleAgain({ judged, recording, evidence }: PastPolicyDecision, deps: RejudgeDeps): Promise<BacktestRow> {
+  const input = judged.input as PolicyEvaluationInput;
+  const recorded = resultOf<PolicyEvaluation>(judged) as PolicyEvaluation;
   const row = {
     ticket: recording.input.filing.id,
     turn: judged.turn,
@@ -65,7 +65,7 @@ async function ruleAgain({ judged, recording, evidence }: PastRuling, deps: Reju
   return { ...row, now: ruling.kind, differs: ruling.kind !== recorded.ruling.kind, reason: reasonOf(ruling) };
 }
 
-const reasonOf = ({ code, reason }: Ruling): string => (code ? `${code} ${reason}` : reason);
+const reasonOf = ({ code, reason }: PolicyDecision): string => (code ? `${code} ${reason}` : reason);
 
 const findPrecedingState = (judged: RecordedActivity, { facts }: Recording): StateObservation | undefined => {
   const before = facts.slice(0, facts.indexOf(judged));

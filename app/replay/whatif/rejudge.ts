@@ -1,4 +1,4 @@
-import { createJudge } from '../../../activities/judge.js';
+import { createPolicyActivities } from '../../../activities/judge.js';
 import type { SubjectContext } from '../../../activities/room.js';
 import type { Agent } from '../../../src/domain/agents/agent.js';
 import { type Basis, basisChanges } from '../../../src/domain/approval/proposal.js';
@@ -7,7 +7,7 @@ import { type ActRecord, runsWithin } from '../../../src/domain/dispatch/desk.js
 import { instant, subjectOf } from '../../../src/domain/ids.js';
 import { NOBODY } from '../../../src/policy/authority.js';
 import type { PolicyFile } from '../../../src/policy/policy-file.js';
-import type { JudgeInput, Judgement } from '../../../workflows/activity-contract.js';
+import type { PolicyEvaluationInput, PolicyEvaluation } from '../../../workflows/activity-contract.js';
 import type { TicketTimes } from '../../../workflows/contract.js';
 import { inActivity } from './activity-context.js';
 import { openRecordedContext } from './recorded-room.js';
@@ -26,7 +26,7 @@ export interface KnownRuns {
 }
 
 export interface RejudgeAsk {
-  readonly input: JudgeInput;
+  readonly input: PolicyEvaluationInput;
   /** Body of the cluster state from the same turn. */
   readonly picture: string;
   /** Time at which that cluster state became available, in milliseconds since the epoch. */
@@ -34,11 +34,11 @@ export interface RejudgeAsk {
   readonly times: TicketTimes;
   readonly service: string;
   /** The recorded policy decision, if there was one. */
-  readonly recorded: Judgement | null;
+  readonly recorded: PolicyEvaluation | null;
 }
 
 export type Rejudged =
-  | { readonly kind: 'judged'; readonly judgement: Judgement; readonly caveat: string | null }
+  | { readonly kind: 'judged'; readonly judgement: PolicyEvaluation; readonly caveat: string | null }
   /** The archive lacks the facts needed for a decision. */
   | { readonly kind: 'cannot-tell'; readonly why: string };
 
@@ -53,7 +53,7 @@ export async function rejudge(ask: RejudgeAsk, deps: RejudgeDeps): Promise<Rejud
   const { recorded } = ask;
   if (recorded?.ruling.code === OWN) return { kind: 'judged', judgement: recorded, caveat: null };
   try {
-    return await judgeAnew(ask, deps);
+    return await evaluateOnRecordedState(ask, deps);
   } catch (error) {
     // A cluster state recorded by an older version lacks fields that the current code reads.
     if (!(error instanceof TypeError)) throw error;
@@ -61,12 +61,12 @@ export async function rejudge(ask: RejudgeAsk, deps: RejudgeDeps): Promise<Rejud
   }
 }
 
-async function judgeAnew(ask: RejudgeAsk, deps: RejudgeDeps): Promise<Rejudged> {
+async function evaluateOnRecordedState(ask: RejudgeAsk, deps: RejudgeDeps): Promise<Rejudged> {
   const { input, recorded } = ask;
   const room = await openRecordedContext(ask);
   const unknown = addressOf(input, room.endpoints());
   if (unknown) return { kind: 'cannot-tell', why: `what ${unknown} is the address of is not in the archive` };
-  const judgement = await judgeOn(ask, deps, room);
+  const judgement = await runPolicyActivity(ask, deps, room);
   const changes = recorded ? differences(recorded.basis, judgement.basis) : [];
   if (changes.length > 0)
     return {
@@ -85,9 +85,9 @@ const differences = (a: Basis, b: Basis): string[] => [...new Set([...basisChang
  */
 const OWN = 'MEDIC_POLICY_SELF';
 
-function judgeOn({ input, at }: RejudgeAsk, deps: RejudgeDeps, room: SubjectContext) {
+function runPolicyActivity({ input, at }: RejudgeAsk, deps: RejudgeDeps, room: SubjectContext) {
   const now = () => at;
-  const { judge } = createJudge({
+  const { judge } = createPolicyActivities({
     rooms: new Map([[subjectOf(input.ticket), room]]),
     desk: { recentRuns: async (of) => runsWithin(before((await deps.runs()).acts, at), of, instant(at)) },
     policy: async () => deps.policy,
@@ -110,7 +110,7 @@ const SELF = { paths: [], endpoints: [], programs: ['medic', 'temporal', 'labd']
  * Finds an address in a shell command that is not a known endpoint. Addresses are classified using the inventory, which
  * is not archived.
  */
-function addressOf({ drafts }: JudgeInput, endpoints: Readonly<Record<string, string>>): string | null {
+function addressOf({ drafts }: PolicyEvaluationInput, endpoints: Readonly<Record<string, string>>): string | null {
   const texts = drafts.flatMap((draft) =>
     draft.kind === 'call' && draft.call.kind === 'shell' ? [describeCall(draft.call)] : [],
   );
@@ -120,7 +120,7 @@ function addressOf({ drafts }: JudgeInput, endpoints: Readonly<Record<string, st
 
 const MOST_NAMED = 5;
 
-function caveatOf({ ruling, rate }: Judgement, { missing }: KnownRuns): string | null {
+function caveatOf({ ruling, rate }: PolicyEvaluation, { missing }: KnownRuns): string | null {
   if (ruling.kind !== 'pre-approved' || rate === null || missing.length === 0) return null;
   const named = missing.slice(0, MOST_NAMED).join(', ');
   const more = missing.length > MOST_NAMED ? ` and ${missing.length - MOST_NAMED} more` : '';

@@ -7,7 +7,7 @@ import { readPrometheus } from '../series/prometheus.js';
 import type { Series } from '../series/series.js';
 import { readTable } from '../series/table.js';
 import { type Deploy, readDeploy, readObjectives, whyNoDeploy, writtenIn } from './deploy.js';
-import { type Judgement, judge } from './judge.js';
+import { type SeriesVerdict, evaluateSeries } from './judge.js';
 import { type ReadMeasured, readMeasured } from './measured.js';
 
 /** Decides whether to keep or roll back a deploy, based on metrics from before and after it. */
@@ -15,8 +15,8 @@ export function examineDeploy(material: readonly Material[]): AgentReport {
   const { deploy, objectives, series, measured, gaps } = readAll(material);
   if (!deploy) return cannotTell('no file says when the deploy was', gaps);
   const judged = [
-    ...series.map((one) => judge(one, { ...deploy, objectives: [...deploy.objectives, ...objectives] })),
-    ...measured.flatMap((one) => judgeMeasured(one, deploy)),
+    ...series.map((one) => evaluateSeries(one, { ...deploy, objectives: [...deploy.objectives, ...objectives] })),
+    ...measured.flatMap((one) => evaluateMeasurement(one, deploy)),
   ];
   const verdict = verdictOf(deploy, judged);
   return {
@@ -31,15 +31,15 @@ export function examineDeploy(material: readonly Material[]): AgentReport {
 }
 
 /** Evaluates a measured objective. An objective that could not be measured counts as unknown, not healthy. */
-function judgeMeasured({ objective, series, gap, seenAt }: ReadMeasured, deploy: Deploy): readonly Judgement[] {
-  const told: readonly Judgement[] =
+function evaluateMeasurement({ objective, series, gap, seenAt }: ReadMeasured, deploy: Deploy): readonly SeriesVerdict[] {
+  const told: readonly SeriesVerdict[] =
     gap === undefined
-      ? series.map((one) => judge(one, { ...deploy, objectives: [objective] }))
+      ? series.map((one) => evaluateSeries(one, { ...deploy, objectives: [objective] }))
       : [{ series: objective.series, says: 'unknown', because: gap }];
   return told.map((one) => ({ ...one, ...(seenAt && { seenAt }) }));
 }
 
-const ORDER: readonly Judgement['says'][] = ['worse', 'unknown', 'well'];
+const ORDER: readonly SeriesVerdict['says'][] = ['worse', 'unknown', 'well'];
 
 interface Read {
   readonly deploy: Deploy | null;
@@ -84,15 +84,15 @@ const cannotTell = (why: string, gaps: readonly string[]): AgentReport => ({
   ...{ verdict: 'cannot tell', needs: 'person', summary: `cannot tell: ${why}`, findings: [], plan: [], gaps },
 });
 
-function verdictOf({ hasFailed }: Deploy, judged: readonly Judgement[]): 'roll back' | 'keep' | 'cannot tell' {
+function verdictOf({ hasFailed }: Deploy, judged: readonly SeriesVerdict[]): 'roll back' | 'keep' | 'cannot tell' {
   if (hasFailed || judged.some(({ says }) => says === 'worse')) return 'roll back';
   return judged.length > 0 && judged.every(({ says }) => says === 'well') ? 'keep' : 'cannot tell';
 }
 
-function summaryOf({ revision, hasFailed }: Deploy, judged: readonly Judgement[]): string {
+function summaryOf({ revision, hasFailed }: Deploy, judged: readonly SeriesVerdict[]): string {
   if (hasFailed) return `the deploy of ${revision} itself failed`;
   if (judged.length === 0) return `nothing was measured around the deploy of ${revision}`;
-  const names = (says: Judgement['says']) => judged.filter((one) => one.says === says).map(({ series }) => series);
+  const names = (says: SeriesVerdict['says']) => judged.filter((one) => one.says === says).map(({ series }) => series);
   const [worse, unknown] = [names('worse'), names('unknown')];
   if (worse.length > 0) return `${worse.join(', ')} ${worse.length === 1 ? 'is' : 'are'} worse since ${revision}`;
   if (unknown.length > 0)
@@ -105,7 +105,7 @@ const short = (revision: string): string => (/^[0-9a-f]{12,}$/.test(revision) ? 
 
 const KINDS = { worse: 'worse', unknown: 'unclear', well: 'well' } as const;
 
-const findingOf = ({ series, says, because, seenAt }: Judgement): Finding => ({
+const findingOf = ({ series, says, because, seenAt }: SeriesVerdict): Finding => ({
   kind: KINDS[says],
   about: series,
   because: [because, ...(seenAt ? [`see ${seenAt}`] : [])],

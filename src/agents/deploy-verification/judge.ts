@@ -4,7 +4,7 @@ import type { Deploy } from './deploy.js';
 import { type Shift, shiftOf } from './shift.js';
 
 /** The verdict on a deploy, based on one series. */
-export interface Judgement {
+export interface SeriesVerdict {
   readonly series: string;
   readonly says: 'worse' | 'well' | 'unknown';
   readonly because: string;
@@ -26,8 +26,8 @@ const BAD_UP = /err|fail|5xx|latency|duration|seconds|delay|lag|restart|crash|ti
 const BAD_DOWN = /success|avail|uptime|throughput|ready|healthy|hit/i;
 
 /** Compares a series before and after a deploy. */
-export function judge({ name, points }: Series, { at, objectives }: Deploy): Judgement {
-  const say = (says: Judgement['says'], because: string): Judgement => ({ series: name, says, because });
+export function evaluateSeries({ name, points }: Series, { at, objectives }: Deploy): SeriesVerdict {
+  const say = (says: SeriesVerdict['says'], because: string): SeriesVerdict => ({ series: name, says, because });
   const after = points.filter((point) => point.at > at && point.at <= at + LONGEST_MS);
   const length = Math.max((after.at(-1)?.at ?? at) - at, 0);
   const before = points.filter((point) => point.at <= at && point.at >= at - length);
@@ -60,7 +60,7 @@ function hadBegun(before: readonly number[], bad: number): boolean {
   return isClear(shift, SURE / Math.SQRT2) && bad * shift.z > 0;
 }
 
-function byObjective(objective: Objective, shift: Shift): [Judgement['says'], string] {
+function byObjective(objective: Objective, shift: Shift): [SeriesVerdict['says'], string] {
   const { below = Infinity, above = -Infinity } = objective;
   const holds = (value: number) => value < below && value > above;
   const bound = Number.isFinite(below) ? `below ${below}` : `above ${above}`;

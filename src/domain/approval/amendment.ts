@@ -1,7 +1,7 @@
 import type { ErrorCode } from '../errors.js';
 import type { ProposalId } from '../ids.js';
 import type { Said } from './approval.js';
-import type { Ruling, StepDraft } from './proposal.js';
+import type { PolicyDecision, StepDraft } from './proposal.js';
 
 /**
  * Payload of the `amend` update, in which a user replaces the steps of the pending proposal. It is a request, not an
@@ -45,10 +45,10 @@ export type Amended =
       readonly number: number;
       readonly proposal: ProposalId;
       readonly basisHash: string;
-      readonly ruling: Ruling;
+      readonly ruling: PolicyDecision;
     }
   /** The policy engine refused the amendment. The original plan is pending again. */
-  | { readonly kind: 'refused'; readonly number: number; readonly ruling: Ruling }
+  | { readonly kind: 'refused'; readonly number: number; readonly ruling: PolicyDecision }
   /** The ticket moved on before the amendment was evaluated. */
   | { readonly kind: 'overtaken'; readonly phase: string };
 

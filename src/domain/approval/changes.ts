@@ -1,9 +1,9 @@
-import { type Basis, basisChanges, type Ruling } from './proposal.js';
+import { type Basis, basisChanges, type PolicyDecision } from './proposal.js';
 
 /** A plan's approval facts and policy decision, before and now. */
 export interface Rebasing {
-  readonly before: { readonly basis: Basis; readonly ruling: Ruling };
-  readonly now: { readonly basis: Basis; readonly ruling: Ruling };
+  readonly before: { readonly basis: Basis; readonly ruling: PolicyDecision };
+  readonly now: { readonly basis: Basis; readonly ruling: PolicyDecision };
   /** Observations or messages from when the plan could not run. */
   readonly told: readonly string[];
 }

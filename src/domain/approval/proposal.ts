@@ -106,29 +106,29 @@ export interface BasisFact {
 
 export type Basis = readonly BasisFact[];
 
-export type RulingKind = 'read' | 'pre-approved' | 'needs-approval' | 'unproven' | 'forbidden';
+export type PolicyDecisionKind = 'read' | 'pre-approved' | 'needs-approval' | 'unproven' | 'forbidden';
 
 /** The policy decision on one step or a whole proposal. It always includes a readable reason. */
-export interface Ruling {
-  readonly kind: RulingKind;
+export interface PolicyDecision {
+  readonly kind: PolicyDecisionKind;
   readonly reason: string;
   /** The error registry code, for a refusal. */
   readonly code?: string;
 }
 
 /** The flattened commands of one step, and the policy decision on it. */
-export interface StepRuling {
+export interface StepPolicyDecision {
   readonly commands: readonly string[];
-  readonly ruling: Ruling;
+  readonly ruling: PolicyDecision;
   /** Dry-run output showing what the step would change. Omitted if the step has no dry run. */
   readonly trial?: readonly string[];
 }
 
 /** Decision kinds from least to most restrictive. A plan gets the most restrictive decision among its steps. */
-export const RULING_ORDER: readonly RulingKind[] = ['read', 'pre-approved', 'needs-approval', 'unproven', 'forbidden'];
+export const POLICY_DECISION_ORDER: readonly PolicyDecisionKind[] = ['read', 'pre-approved', 'needs-approval', 'unproven', 'forbidden'];
 
-export const worst = (rulings: readonly Ruling[]): Ruling =>
-  rulings.reduce((a, b) => (RULING_ORDER.indexOf(b.kind) > RULING_ORDER.indexOf(a.kind) ? b : a), {
+export const worst = (rulings: readonly PolicyDecision[]): PolicyDecision =>
+  rulings.reduce((a, b) => (POLICY_DECISION_ORDER.indexOf(b.kind) > POLICY_DECISION_ORDER.indexOf(a.kind) ? b : a), {
     kind: 'read',
     reason: 'nothing to decide on',
   });

@@ -1,4 +1,4 @@
-import type { RulingKind } from '../approval/proposal.js';
+import type { PolicyDecisionKind } from '../approval/proposal.js';
 import type { EvidenceId, Instant, Target, TicketId } from '../ids.js';
 import type { Violation } from '../monitor/violation.js';
 import type { Limits } from '../ticket/limits.js';
@@ -67,7 +67,7 @@ export interface PastProposal {
   /** The user who wrote the proposal. Omitted if the reasoner did. */
   readonly by?: string;
   readonly cause: { readonly class: string; readonly target: string };
-  readonly ruling: RulingKind | null;
+  readonly ruling: PolicyDecisionKind | null;
   readonly end: 'returned' | 'refused' | 'denied' | 'expired' | 'amended' | 'not-run' | 'ran' | 'undone' | null;
   readonly note: string;
 }

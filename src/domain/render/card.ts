@@ -1,11 +1,11 @@
-import type { Basis, BasisFact, Proposal, Step, StepRuling } from '../approval/proposal.js';
+import type { Basis, BasisFact, Proposal, Step, StepPolicyDecision } from '../approval/proposal.js';
 import { confidenceOf } from '../diagnosis/board.js';
 import { causeName } from '../diagnosis/cause.js';
 import type { Evidence } from '../diagnosis/evidence.js';
 import type { Hypothesis } from '../diagnosis/hypothesis.js';
 import { describeCall } from '../diagnosis/query.js';
 import type { TicketId } from '../ids.js';
-import { tellAuthor, tellEvidence, tellGrounds, tellInverse, tellRuling } from './story.js';
+import { tellAuthor, tellEvidence, tellGrounds, tellInverse, formatPolicyDecision } from './story.js';
 
 /*
  * The content of the approval card, except for time-dependent parts. It is both displayed and hashed, and a decision
@@ -37,7 +37,7 @@ export const caseSections = (of: Case): readonly [Section, Section, ...Section[]
 export interface RuledPlan {
   readonly proposal: Proposal;
   /** Missing in tickets from version 0.1, as is the margin. */
-  readonly steps?: readonly StepRuling[];
+  readonly steps?: readonly StepPolicyDecision[];
   readonly basis: Basis;
   readonly margin?: string;
 }
@@ -76,14 +76,14 @@ const believed = (h: Hypothesis): string =>
 /** Formats a refuted hypothesis. The reason is in its evidence, which `e N` displays. */
 const ruledOut = ({ id, cause, against }: Hypothesis): string => `${id} ${causeName(cause)} (${against.join(' ')})`;
 
-function stepLines(step: Step, ruled: StepRuling | undefined): string[] {
+function stepLines(step: Step, ruled: StepPolicyDecision | undefined): string[] {
   const call = describeCall(step.call);
   const commands = ruled?.commands ?? [];
   const isFlat = commands.length <= 1 && commands.every((command) => call.endsWith(command));
   return [
     call,
     ...(isFlat ? [] : commands.map((command, i) => `  runs ${i + 1}. ${command}`)),
-    ...(ruled ? [`  ${tellRuling(ruled.ruling)}`] : []),
+    ...(ruled ? [`  ${formatPolicyDecision(ruled.ruling)}`] : []),
     ...(ruled?.trial ? ['  tried without a change, it says:', ...ruled.trial.map((line) => `    ${line}`)] : []),
     `  undo: ${tellInverse(step)}`,
     ...(step.inverse.kind === 'restore' ? [`    ${describeCall(step.inverse.call)}`] : []),

@@ -10,7 +10,7 @@ import type { Instant } from '../ids.js';
 import { isClosed } from '../ticket/phases.js';
 import type { Pending, Ticket } from '../ticket/ticket.js';
 import type { Section } from './card.js';
-import { dots, tellAuthor, tellEvidence, tellRuling, tellSpent } from './story.js';
+import { dots, tellAuthor, tellEvidence, formatPolicyDecision, tellSpent } from './story.js';
 import { listSymptoms, withAge } from './symptom-lines.js';
 import { tellTime } from './tell-time.js';
 
@@ -123,7 +123,7 @@ function plan({ proposal, ruling, need, approvals = [], expiresAt, changes = [] 
     ['runs', [...calls, ...(more > 0 ? [`and ${more} more steps`] : [])]],
     ['effect', [`${effect}; risk: ${risk}`]],
     ['changed', few(changes)],
-    ['policy', [ruling ? tellRuling(ruling) : 'is being asked']],
+    ['policy', [ruling ? formatPolicyDecision(ruling) : 'is being asked']],
     ['approval', need && expiresAt ? [`${tellNeed(need)}${given.join('')}`] : []],
   ];
 }

@@ -1,5 +1,5 @@
 import { reportLines } from '../agents/agent-report.js';
-import type { Proposal, Ruling, Step } from '../approval/proposal.js';
+import type { Proposal, PolicyDecision, Step } from '../approval/proposal.js';
 import { causeName } from '../diagnosis/cause.js';
 import type { Evidence } from '../diagnosis/evidence.js';
 import { memoryLines } from '../diagnosis/memory.js';
@@ -79,7 +79,7 @@ function words(event: Happening): Words {
     case 'ruled':
       return {
         tag: 'policy',
-        lines: [tellRuling(event.ruling), ...(event.margin ? [`quorum: ${event.margin}`] : [])],
+        lines: [formatPolicyDecision(event.ruling), ...(event.margin ? [`quorum: ${event.margin}`] : [])],
         details: [`checked facts ${event.basisHash}`],
       };
     case 'asked':
@@ -276,7 +276,7 @@ export const tellInverse = ({ inverse }: Step): string =>
  * Formats a policy decision, such as `forbidden MEDIC_POLICY_QUORUM: ...`. A refusal's code identifies its
  * documentation page.
  */
-export const tellRuling = ({ kind, code, reason }: Ruling): string => `${kind}${code ? ` ${code}` : ''}: ${reason}`;
+export const formatPolicyDecision = ({ kind, code, reason }: PolicyDecision): string => `${kind}${code ? ` ${code}` : ''}: ${reason}`;
 
 /** `#2 approve by ana (signed, 1 of 2): go` */
 function tellAnswer({ proposal, answer, by, note, signed, count }: Extract<Happening, { type: 'decided' }>): string {

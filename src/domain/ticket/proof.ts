@@ -54,7 +54,7 @@ export interface ProofState {
  * cause gone in each. At the deadline, the result is unhealthy if the last sample shows a known failure, and otherwise
  * unknown.
  */
-export function judgeProof(samples: readonly ProofSample[], rule: ProofRule, elapsedMs: number): ProofState {
+export function evaluateVerification(samples: readonly ProofSample[], rule: ProofRule, elapsedMs: number): ProofState {
   const row = goodTail(samples);
   const first = row[0];
   const last = row.at(-1);

@@ -1,6 +1,6 @@
 import type { AgentReport } from '../agents/agent-report.js';
 import type { Approval, ApprovalNeed } from '../approval/approval.js';
-import type { Basis, Proposal, Ruling, Step, StepDraft, StepRuling } from '../approval/proposal.js';
+import type { Basis, Proposal, PolicyDecision, Step, StepDraft, StepPolicyDecision } from '../approval/proposal.js';
 import type { PastProposal } from '../diagnosis/digest.js';
 import type { Evidence } from '../diagnosis/evidence.js';
 import type { Hypothesis } from '../diagnosis/hypothesis.js';
@@ -134,7 +134,7 @@ export interface Pending {
   /** The steps as originally requested, for re-evaluation if the facts change. */
   readonly drafts: readonly StepDraft[];
   /** `null` until policy has evaluated the proposal. */
-  readonly ruling: Ruling | null;
+  readonly ruling: PolicyDecision | null;
   readonly basis: Basis;
   readonly basisHash: string;
   /** The rate limit of the applicable pre-approval, for the gate. */
@@ -156,7 +156,7 @@ export interface Pending {
   /** Number of steps that ran before the plan stopped, if any. Only the remaining steps are stored here. */
   readonly ran?: number;
   /** The flattened commands of each step. Omitted until policy has evaluated the proposal. */
-  readonly steps?: readonly StepRuling[];
+  readonly steps?: readonly StepPolicyDecision[];
   /** Description of the group with the smallest quorum margin. Omitted until policy has evaluated the proposal. */
   readonly margin?: string;
   /** Changes since a user last saw the plan. Omitted if it has not been seen or nothing changed. */

@@ -1,5 +1,5 @@
 import type { AgentReport } from '../agents/agent-report.js';
-import type { Proposal, Ruling } from '../approval/proposal.js';
+import type { Proposal, PolicyDecision } from '../approval/proposal.js';
 import type { Cause } from '../diagnosis/cause.js';
 import type { Evidence } from '../diagnosis/evidence.js';
 import type { Hypothesis } from '../diagnosis/hypothesis.js';
@@ -67,8 +67,8 @@ export type Happening =
   | {
       readonly type: 'ruled';
       readonly proposal: number;
-      readonly ruling: Ruling;
-      readonly steps: readonly { readonly commands: readonly string[]; readonly ruling: Ruling }[];
+      readonly ruling: PolicyDecision;
+      readonly steps: readonly { readonly commands: readonly string[]; readonly ruling: PolicyDecision }[];
       readonly basisHash: string;
       readonly margin: string;
     }

@@ -4,13 +4,13 @@ import type { EvidenceId } from '../../domain/ids.js';
 import type { Assessment, Facts, CandidateCause } from '../../subject/protocol.js';
 
 /** A candidate cause and its assessment. */
-export interface Judged<P> {
+export interface ScoredCause<P> {
   readonly suspect: CandidateCause<P>;
   readonly assessment: Assessment;
 }
 
 /** All candidate causes of a rule, in the rule's order. */
-export type Board<P> = readonly Judged<P>[];
+export type Board<P> = readonly ScoredCause<P>[];
 
 export function assess<P>(suspects: readonly CandidateCause<P>[], facts: Facts<P>): Board<P> {
   return suspects.map((suspect) => ({ suspect, assessment: suspect.assess(facts) }));

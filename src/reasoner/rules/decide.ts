@@ -5,7 +5,7 @@ import type { NextStep } from '../../domain/diagnosis/next-step.js';
 import { callBytes } from '../../domain/diagnosis/query.js';
 import { between, type EvidenceId, type Target } from '../../domain/ids.js';
 import type { RepairPlan, Ending, Playbook } from '../../subject/protocol.js';
-import type { Board, Judged } from './board.js';
+import type { Board, ScoredCause } from './board.js';
 import { hasTurnsToSpare, lookAgain } from './looks.js';
 
 export interface Decision<P> {
@@ -63,7 +63,7 @@ function askWhatWasMissing<P>(digest: Digest, board: Board<P>): NextStep | null 
 }
 
 /** Checks whether a candidate's queries ran in the previous turn. */
-function isFresh<P>({ evidence, picture }: Digest, { suspect }: Judged<P>): boolean {
+function isFresh<P>({ evidence, picture }: Digest, { suspect }: ScoredCause<P>): boolean {
   const calls = new Set(suspect.looks.map(callBytes));
   const answer = evidence.findLastIndex(({ call }) => call !== null && calls.has(callBytes(call)));
   const before = evidence.findLastIndex(({ id, call }) => call === null && id !== picture.evidence);
@@ -71,7 +71,7 @@ function isFresh<P>({ evidence, picture }: Digest, { suspect }: Judged<P>): bool
 }
 
 /** Chooses the repair. A team's own playbook comes first, then the catalogue's repair, then a built-in playbook. */
-function chooseRepairPlan<P>({ suspect }: Judged<P>, playbooks: readonly Playbook[]): RepairPlan | undefined {
+function chooseRepairPlan<P>({ suspect }: ScoredCause<P>, playbooks: readonly Playbook[]): RepairPlan | undefined {
   const { cause, cure, isNeeded } = suspect;
   if (isNeeded) return undefined;
   const made = playbooks.filter(({ cures }) => cures.includes(cause.class));
@@ -83,7 +83,7 @@ function chooseRepairPlan<P>({ suspect }: Judged<P>, playbooks: readonly Playboo
 }
 
 interface Proposing<P> extends Pick<Decision<P>, 'digest' | 'board'> {
-  readonly leading: Judged<P>;
+  readonly leading: ScoredCause<P>;
   readonly cure: RepairPlan;
 }
 
@@ -105,13 +105,13 @@ function propose<P>({ digest, board, leading, cure }: Proposing<P>): NextStep {
 }
 
 /** Returns the first answered query that the assessment cites. */
-function testOf<P>({ evidence }: Digest, { assessment }: Judged<P>): EvidenceId | null {
+function testOf<P>({ evidence }: Digest, { assessment }: ScoredCause<P>): EvidenceId | null {
   const looks = new Set(evidence.filter(({ call, exit }) => call !== null && exit !== null).map(({ id }) => id));
   return [...assessment.for, ...assessment.against].find((id) => looks.has(id)) ?? null;
 }
 
 /** Returns the most likely other candidate cause that has evidence for or against it. */
-function alternativeOf<P>(board: Board<P>, leading: Judged<P>): NamedAlternative | null {
+function alternativeOf<P>(board: Board<P>, leading: ScoredCause<P>): NamedAlternative | null {
   const weighed = board.filter(
     (other) => other !== leading && other.assessment.for.length + other.assessment.against.length > 0,
   );
@@ -121,7 +121,7 @@ function alternativeOf<P>(board: Board<P>, leading: Judged<P>): NamedAlternative
 
 interface Concluding<P> {
   readonly digest: Digest;
-  readonly leading: Judged<P>;
+  readonly leading: ScoredCause<P>;
   readonly ending: Ending;
 }
 
@@ -149,7 +149,7 @@ function conclude<P>({ digest, leading, ending }: Concluding<P>): NextStep {
 }
 
 /** Returns the reason not to propose the repair (again), or `null` if there is none. */
-function obstacleOf<P>(digest: Digest, { suspect: { cause } }: Judged<P>): string | null {
+function obstacleOf<P>(digest: Digest, { suspect: { cause } }: ScoredCause<P>): string | null {
   const tried = digest.proposals.filter((past) => causeName(past.cause) === causeName(cause));
   const settled = tried.map(whyNotAgain).find((why) => why !== null);
   if (settled) return settled;
@@ -207,8 +207,8 @@ function undecidedWords<P>(board: Board<P>): string | null {
 
 const joined = (names: readonly string[]): string => `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 
-const nameOf = <P>({ suspect }: Judged<P>): string => causeName(suspect.cause);
+const nameOf = <P>({ suspect }: ScoredCause<P>): string => causeName(suspect.cause);
 
-function byConfidence<P>(list: readonly Judged<P>[]): readonly Judged<P>[] {
+function byConfidence<P>(list: readonly ScoredCause<P>[]): readonly ScoredCause<P>[] {
   return [...list].sort((a, b) => b.assessment.confidence - a.assessment.confidence);
 }

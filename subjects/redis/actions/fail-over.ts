@@ -1,6 +1,6 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { Action, Judged } from '../../../src/subject/protocol.js';
+import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
 import { allOf, no, yes } from '../../shared/verdicts/judged.js';
 import { redisCall } from '../commands.js';
 import { bestReplica, failoverOf } from '../picture/failover.js';
@@ -29,18 +29,18 @@ export const failOver: Action<RedisState> = {
 
 const setOf = (picture: RedisState, target: Target): Target => serverNamed(picture, target)?.set ?? target;
 
-function isOverdue(picture: RedisState, target: Target): Judged {
+function isOverdue(picture: RedisState, target: Target): CheckVerdict {
   const failover = failoverOf(picture, setOf(picture, target));
   if (failover.kind === 'none') return no('a server takes writes');
   return failover.kind === 'overdue' ? yes(`nobody took over: ${failover.why}`) : no(failover.why);
 }
 
-function hasReplica(picture: RedisState, target: Target): Judged {
+function hasReplica(picture: RedisState, target: Target): CheckVerdict {
   const replica = bestReplica(picture, setOf(picture, target));
   return replica ? yes(`${replica.name} holds the data`) : no('no replica could take over');
 }
 
-const hasSentinel = (picture: RedisState, target: Target): Judged =>
+const hasSentinel = (picture: RedisState, target: Target): CheckVerdict =>
   callOf(picture, target) ? yes('a Sentinel answers') : no('no Sentinel answers that watches it');
 
 function callOf(picture: RedisState, target: Target): HttpCall | null {

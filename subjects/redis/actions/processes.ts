@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Action, Judged } from '../../../src/subject/protocol.js';
+import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
 import { relapseWords } from '../../shared/processes/relapse.js';
 import { allOf, no, yes } from '../../shared/verdicts/judged.js';
 import { serverNamed, witnessOf } from '../picture/look-up.js';
@@ -27,7 +27,7 @@ export const startServer: Action<RedisState> = {
   timeoutMs: 30_000,
 };
 
-function costsNoData(picture: RedisState, target: Target): Judged {
+function costsNoData(picture: RedisState, target: Target): CheckVerdict {
   const server = serverNamed(picture, target);
   const why = server && whyNotStart(picture, server);
   return why ? no(why) : yes(`nobody loses data when ${target} starts`);

@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { opposite } from '../../../src/domain/monitor/reading.js';
-import type { Action, Judged } from '../../../src/subject/protocol.js';
+import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
 import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { redisCall } from '../commands.js';
 import { changeOf, serverIn, settingIn } from '../picture/changes.js';
@@ -24,7 +24,7 @@ export const restoreSetting: Action<RedisState> = {
 
 const setTo = (target: Target, value: string) => redisCall(serverIn(target), 'CONFIG', 'SET', settingIn(target), value);
 
-export function isChanged(picture: RedisState, target: Target): Judged {
+export function isChanged(picture: RedisState, target: Target): CheckVerdict {
   const settings = serverNamed(picture, serverIn(target))?.settings;
   if (!settings?.known) return unknown(`${target} is not known: ${settings?.reason ?? 'there is no such server'}`);
   const change = changeOf(picture, target);

@@ -1,6 +1,6 @@
 import { buildProbeCommand, MAX_ATTEMPTS_PER_HOST, type ProbeResult, parseProbeResults } from './connection-probe.js';
 import { type ConnectionHit, mayBlockOutsiders, type Readings, traceConnection } from './firewall/connection.js';
-import { judgeRules, type Trial } from './firewall/findings.js';
+import { evaluateRules, type Trial } from './firewall/findings.js';
 import { listRules } from './firewall/ruleset.js';
 import { getScope } from './firewall/scope.js';
 import { describeShaping, type Shaper } from './queue.js';
@@ -40,7 +40,7 @@ export async function measureTraffic(options: MeasureOptions): Promise<ReadonlyM
     const reading = readings.get(hit.host);
     return reading ? getScope(hit, members, reading) : 'other';
   };
-  const rules = judgeRules({ trials, growth, scope });
+  const rules = evaluateRules({ trials, growth, scope });
   return new Map(
     [...readings].map(([host, reading]) => {
       const own = members.filter((member) => member.host === host);

@@ -1,12 +1,12 @@
 import { isUnavailable, type Reading } from '../../../src/domain/monitor/reading.js';
-import type { Judged } from '../../../src/subject/protocol.js';
+import type { CheckVerdict } from '../../../src/subject/protocol.js';
 
-export const yes = (reason: string): Judged => ({ verdict: 'yes', reason });
-export const no = (reason: string): Judged => ({ verdict: 'no', reason });
-export const unknown = (reason: string): Judged => ({ verdict: 'unknown', reason });
+export const yes = (reason: string): CheckVerdict => ({ verdict: 'yes', reason });
+export const no = (reason: string): CheckVerdict => ({ verdict: 'no', reason });
+export const unknown = (reason: string): CheckVerdict => ({ verdict: 'unknown', reason });
 
 /** All of them: one `no` makes it `no`, one `unknown` makes a yes unknown. The reasons are those that decided. */
-export function allOf(...parts: readonly Judged[]): Judged {
+export function allOf(...parts: readonly CheckVerdict[]): CheckVerdict {
   const decides = (['no', 'unknown', 'yes'] as const).find((verdict) => parts.some((part) => part.verdict === verdict));
   const verdict = decides ?? 'unknown';
   const reasons = parts.filter((part) => part.verdict === verdict).map(({ reason }) => reason);
@@ -17,5 +17,5 @@ export function allOf(...parts: readonly Judged[]): Judged {
  * Returns the verdicts for use in `allOf`, or none if Medic has no access to the source that they need. A source that exists but
  * fails still counts, as unknown. Use this only beside a verdict from a source that always exists.
  */
-export const ifAvailable = (source: Reading<unknown>, ...verdicts: readonly Judged[]): readonly Judged[] =>
+export const ifAvailable = (source: Reading<unknown>, ...verdicts: readonly CheckVerdict[]): readonly CheckVerdict[] =>
   isUnavailable(source) ? [] : verdicts;

@@ -1,6 +1,6 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { Action, Judged } from '../../../src/subject/protocol.js';
+import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
 import { allOf, no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { storeNamed } from '../picture/look-up.js';
 import { pdOpinionOf } from '../picture/pd-opinion.js';
@@ -39,7 +39,7 @@ const setState = (picture: TikvState, target: Target, state: 'Up' | 'Offline'): 
  * Checks that PD is receiving the store's heartbeats. A dead store's removal must continue, because that is what
  * restores its regions' replicas.
  */
-function isHeardOf(picture: TikvState, target: Target): Judged {
+function isHeardOf(picture: TikvState, target: Target): CheckVerdict {
   const store = storeNamed(picture, target);
   if (!store) return unknown(`${target} is no store`);
   const opinion = pdOpinionOf(picture, store);
@@ -53,7 +53,7 @@ function isHeardOf(picture: TikvState, target: Target): Judged {
  * Checks the store state that PD reports. A stale reading is acceptable, because a removal is a stored record and does
  * not depend on heartbeats.
  */
-function inState(picture: TikvState, target: Target, wanted: StoreState): Judged {
+function inState(picture: TikvState, target: Target, wanted: StoreState): CheckVerdict {
   const pd = storeNamed(picture, target)?.pd;
   if (!pd?.known) return unknown(`PD does not tell of ${target}: ${pd?.reason ?? 'it is no store'}`);
   if (pd.value === null) return no(`PD does not list ${target}`);

@@ -1,6 +1,6 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { Action, Judged } from '../../../src/subject/protocol.js';
+import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
 import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import {
   isStrangled,
@@ -58,7 +58,7 @@ const isLimit = (name: string): name is LimitName => Object.hasOwn(SHIPPED_LIMIT
 const setLimit = (name: string, value: number): HttpCall =>
   changePd('POST', '/config/schedule', JSON.stringify({ [name]: value }));
 
-function limitHolds(picture: TikvState, target: Target, holds: (value: number) => boolean): Judged {
+function limitHolds(picture: TikvState, target: Target, holds: (value: number) => boolean): CheckVerdict {
   if (!isLimit(target)) return no(`${target} is no limit that Medic restores`);
   const value = limitOf(picture.vitals.scheduling, target);
   if (value === null) return unknown(`${target} is not known`);
@@ -70,7 +70,7 @@ interface OfStore {
   readonly limit: StoreLimitName;
 }
 
-function storeLimitHolds(picture: TikvState, { target, limit }: OfStore, holds: (rate: number) => boolean): Judged {
+function storeLimitHolds(picture: TikvState, { target, limit }: OfStore, holds: (rate: number) => boolean): CheckVerdict {
   const rate = storeLimitOf(picture, target, limit);
   if (rate === null) return unknown(`the ${limit} limit of ${target} is not known`);
   const words = `the ${limit} limit of ${target} is ${rate} a minute`;

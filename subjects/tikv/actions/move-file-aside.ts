@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { opposite } from '../../../src/domain/monitor/reading.js';
-import type { Action, Judged } from '../../../src/subject/protocol.js';
+import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
 import { asideOf, moveOf } from '../../shared/host-diagnostics/volume.js';
 import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { hostStateOf, straysOf } from '../picture/volumes.js';
@@ -23,7 +23,7 @@ export const moveFileAside: Action<TikvState> = {
   timeoutMs: 300_000,
 };
 
-function isInTheWay(picture: TikvState, target: Target): Judged {
+function isInTheWay(picture: TikvState, target: Target): CheckVerdict {
   if (hostStateOf(picture, nodeIn(target)) === null) return unknown(`the disks of ${nodeIn(target)} are not known`);
   const found = straysOf(picture, nodeIn(target)).some(({ path }) => path === thingIn(target));
   return found

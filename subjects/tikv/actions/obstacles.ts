@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { opposite } from '../../../src/domain/monitor/reading.js';
-import type { Action, Judged } from '../../../src/subject/protocol.js';
+import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
 import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { checkObstacles, type Obstacle, type ObstacleKind } from '../picture/obstacles.js';
 import type { TikvState } from '../picture.js';
@@ -21,7 +21,7 @@ export const deleteQueue = takeAway('delete-queue', 'slow-queue', 'queue');
 function takeAway(name: string, kind: ObstacleKind, what: string): Action<TikvState> {
   const find = (picture: TikvState, target: Target): Obstacle | undefined =>
     checkObstacles(picture, nodeIn(target), kind).obstacles.find((one) => targetOf(one) === target);
-  const isHarmful = (picture: TikvState, target: Target): Judged => {
+  const isHarmful = (picture: TikvState, target: Target): CheckVerdict => {
     const found = find(picture, target);
     if (found) return yes(`the ${what} harms traffic between members: ${found.evidence}`);
     const { obstacles, doubt } = checkObstacles(picture, nodeIn(target), kind);

@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { opposite } from '../../../src/domain/monitor/reading.js';
-import type { Action, Judged } from '../../../src/subject/protocol.js';
+import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
 import { type ChangedSetting, RELOAD } from '../../shared/host-diagnostics/setting.js';
 import { asideOf, moveOf } from '../../shared/host-diagnostics/volume.js';
 import { no, unknown, yes } from '../../shared/verdicts/judged.js';
@@ -35,7 +35,7 @@ export const putBackSetting: Action<TikvState> = {
 const find = (picture: TikvState, target: Target): ChangedSetting | undefined =>
   settingsOf(picture, nodeIn(target)).find(({ path }) => path === thingIn(target));
 
-function stands(picture: TikvState, target: Target): Judged {
+function stands(picture: TikvState, target: Target): CheckVerdict {
   if (hostStateOf(picture, nodeIn(target)) === null) return unknown(`how ${nodeIn(target)} is run is not known`);
   const found = find(picture, target);
   return found ? yes(settingWords(found)) : no(`no such setting of ${nodeIn(target)} changed lately`);

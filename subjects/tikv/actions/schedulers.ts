@@ -1,6 +1,6 @@
 import type { Inverse } from '../../../src/domain/approval/proposal.js';
 import { opposite } from '../../../src/domain/monitor/reading.js';
-import type { Action, Judged } from '../../../src/subject/protocol.js';
+import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
 import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { foreignSchedulers } from '../picture/orders.js';
 import type { TikvState } from '../picture.js';
@@ -59,7 +59,7 @@ function addAgain(target: string): Inverse {
   return { kind: 'restore', describe: `add ${target} again`, call: changePd('POST', '/schedulers', body) };
 }
 
-function isThere({ vitals: { scheduling } }: TikvState, target: string): Judged {
+function isThere({ vitals: { scheduling } }: TikvState, target: string): CheckVerdict {
   const foreign = foreignSchedulers(scheduling);
   if (foreign === null) return unknown('the schedulers of PD are not known');
   const ofStore = storeSchedulerOf(target);
@@ -70,7 +70,7 @@ function isThere({ vitals: { scheduling } }: TikvState, target: string): Judged 
   return scheduling.held.value[ofStore.scheduler]?.includes(ofStore.id) ? yes(words('has')) : no(words('has no'));
 }
 
-function isPaused({ vitals: { scheduling } }: TikvState, target: string): Judged {
+function isPaused({ vitals: { scheduling } }: TikvState, target: string): CheckVerdict {
   const { paused } = scheduling;
   if (!paused.known) return unknown('what PD has paused is not known');
   const is = target === 'all' ? paused.value.length > 0 : paused.value.includes(target);

@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Action, Judged } from '../../../src/subject/protocol.js';
+import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
 import { relapseWords } from '../../shared/processes/relapse.js';
 import { allOf, no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { pdNamed, storeNamed, witnessOf } from '../picture/look-up.js';
@@ -59,7 +59,7 @@ function endedAgain(picture: TikvState, target: Target, runs: number): string | 
  * Checks that the PD member still has its data. A member that starts without it has forgotten its earlier votes and
  * could vote again under the same name.
  */
-function hasItsData(picture: TikvState, target: Target): Judged {
+function hasItsData(picture: TikvState, target: Target): CheckVerdict {
   const witness = pdNamed(picture, target)?.witness;
   const hasData = witness?.known ? witness.value.hasData : undefined;
   if (hasData === undefined) return unknown(`the host does not say whether the data of ${target} is there`);

@@ -1,6 +1,6 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { Action, Judged } from '../../../src/subject/protocol.js';
+import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
 import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { SHIPPED_WEIGHT } from '../picture/orders.js';
 import type { StoreWeights, TikvState } from '../picture.js';
@@ -34,7 +34,7 @@ const weigh = (picture: TikvState, target: Target, leader: number): HttpCall => 
 const weightsOf = (picture: TikvState, target: Target): StoreWeights | null =>
   pdStoreNamed(picture, target)?.weights ?? null;
 
-function weightHolds(picture: TikvState, target: Target, holds: (weight: number) => boolean): Judged {
+function weightHolds(picture: TikvState, target: Target, holds: (weight: number) => boolean): CheckVerdict {
   const weights = weightsOf(picture, target);
   if (weights === null) return unknown(`the leader weight of ${target} is not known`);
   const words = `the leader weight of ${target} is ${weights.leader}`;

@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Judged } from '../../../src/subject/protocol.js';
+import type { CheckVerdict } from '../../../src/subject/protocol.js';
 import { type ProcessStatus, statusWords } from '../../shared/processes/status.js';
 import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { witnessOf } from '../picture/look-up.js';
@@ -9,7 +9,7 @@ import type { TikvState } from '../picture.js';
  * Tests the process status that the host reports for a node. The result is unknown if there is no status. Does not
  * depend on PD.
  */
-export function witnessed(picture: TikvState, node: Target, holds: (witness: ProcessStatus) => boolean): Judged {
+export function witnessed(picture: TikvState, node: Target, holds: (witness: ProcessStatus) => boolean): CheckVerdict {
   const witness = witnessOf(picture, node);
   if (!witness.known) return unknown(`no host status of ${node}: ${witness.reason}`);
   const words = `${node} ${statusWords(witness.value)}`;
@@ -17,9 +17,9 @@ export function witnessed(picture: TikvState, node: Target, holds: (witness: Pro
 }
 
 /** Checks whether the node's process is running, regardless of whether it responds. */
-export const processRuns = (picture: TikvState, node: Target): Judged =>
+export const processRuns = (picture: TikvState, node: Target): CheckVerdict =>
   witnessed(picture, node, ({ state }) => state === 'running');
 
 /** Checks whether the process exited without being asked to. A node that an operator stopped must stay down. */
-export const processDied = (picture: TikvState, node: Target): Judged =>
+export const processDied = (picture: TikvState, node: Target): CheckVerdict =>
   witnessed(picture, node, ({ state, stoppedByRequest }) => state === 'exited' && !stoppedByRequest);

@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Judged } from '../../../src/subject/protocol.js';
+import type { CheckVerdict } from '../../../src/subject/protocol.js';
 import { statusWords } from '../../shared/processes/status.js';
 import { ageWords } from '../../shared/verdicts/age.js';
 import { no, unknown, yes } from '../../shared/verdicts/judged.js';
@@ -11,7 +11,7 @@ import { reachWords } from '../picture/words.js';
 import type { TikvState } from '../picture.js';
 
 /** Checks that the host reports the process as running, not exited or frozen. */
-export function witnessRuns(picture: TikvState, node: Target): Judged {
+export function witnessRuns(picture: TikvState, node: Target): CheckVerdict {
   const witness = witnessOf(picture, node);
   if (!witness.known) return unknown(`no host status of ${node}: ${witness.reason}`);
   const words = `the host shows ${node} ${statusWords(witness.value)}`;
@@ -19,14 +19,14 @@ export function witnessRuns(picture: TikvState, node: Target): Judged {
 }
 
 /** Checks that the node's port responds to Medic's own client. */
-export function portAnswers(picture: TikvState, node: Target): Judged {
+export function portAnswers(picture: TikvState, node: Target): CheckVerdict {
   const reach = reachOf(picture, node);
   if (!reach.known) return unknown(`our client did not ask ${node}: ${reach.reason}`);
   return doesAnswer(reach.value) ? yes(`${node} answers our client`) : no(`${node}: ${reachWords(reach.value)}`);
 }
 
 /** Checks that PD reports the store as Up and that its heartbeat is fresh. */
-export function pdCallsUp(picture: TikvState, name: Target): Judged {
+export function pdCallsUp(picture: TikvState, name: Target): CheckVerdict {
   const store = storeNamed(picture, name);
   if (!store) return unknown(`${name} is not in the cluster state`);
   const opinion = pdOpinionOf(picture, store);
@@ -38,7 +38,7 @@ export function pdCallsUp(picture: TikvState, name: Target): Judged {
 }
 
 /** Checks that the store's last heartbeat in PD is newer than the start of its current process. */
-export function heardSinceStart(picture: TikvState, name: Target): Judged {
+export function heardSinceStart(picture: TikvState, name: Target): CheckVerdict {
   const store = storeNamed(picture, name);
   if (!store?.pd.known || !store.witness.known) return unknown(`start or heartbeat of ${name} is not known`);
   const heartbeat = store.pd.value?.lastHeartbeat ?? null;
@@ -48,7 +48,7 @@ export function heardSinceStart(picture: TikvState, name: Target): Judged {
 }
 
 /** Checks that a majority of PD members report a quorum and that the PD leader can be read. */
-export function pdServes(picture: TikvState): Judged {
+export function pdServes(picture: TikvState): CheckVerdict {
   const changed = describeClusterIdChange(picture);
   if (changed !== null) return no(changed);
   const { leadership } = picture.vitals;
@@ -63,7 +63,7 @@ export function pdServes(picture: TikvState): Judged {
 }
 
 /** Checks that the hosts report enough running PD processes for a quorum. */
-export function majorityRuns(picture: TikvState): Judged {
+export function majorityRuns(picture: TikvState): CheckVerdict {
   const { voters, need } = pdMajority(picture);
   const verdicts = voters.map((voter) => witnessRuns(picture, voter).verdict);
   const count = verdicts.filter((verdict) => verdict === 'yes').length;
@@ -76,7 +76,7 @@ export function majorityRuns(picture: TikvState): Judged {
 }
 
 /** Checks that this PD member responds and that its etcd reports a quorum. */
-export function memberInQuorum(picture: TikvState, name: Target): Judged {
+export function memberInQuorum(picture: TikvState, name: Target): CheckVerdict {
   const member = pdNamed(picture, name);
   if (!member) return unknown(`${name} is not in the cluster state`);
   const words = memberWords(member);
@@ -85,7 +85,7 @@ export function memberInQuorum(picture: TikvState, name: Target): Judged {
 }
 
 /** Checks that the PD leader has led long enough to have received a heartbeat from every store. */
-export function leaderKnowsStores(picture: TikvState): Judged {
+export function leaderKnowsStores(picture: TikvState): CheckVerdict {
   const youth = youthOfLeader(picture, timesOf(picture).disconnectedMs);
   return youth === null ? yes('the PD leader has led long enough to know the stores') : unknown(youth);
 }

@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Judged } from '../../../src/subject/protocol.js';
+import type { CheckVerdict } from '../../../src/subject/protocol.js';
 import { isFlapping, linkWords } from '../../shared/host-diagnostics/link.js';
 import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { freeRatioOf } from '../picture/free-space.js';
@@ -14,7 +14,7 @@ import type { TikvState } from '../picture.js';
 import { PROFILES } from '../profiles.js';
 
 /** Checks that no network slow score between this store and another is elevated. */
-export function networkCalm(picture: TikvState, store: Target): Judged {
+export function networkCalm(picture: TikvState, store: Target): CheckVerdict {
   const trouble = networkTroubleOf(picture, store);
   if (!trouble.known) return unknown(`scores of ${store}: ${trouble.reason}`);
   const others = [...trouble.value.with].join(', ');
@@ -24,7 +24,7 @@ export function networkCalm(picture: TikvState, store: Target): Judged {
 }
 
 /** Checks that no host fault of this kind on the node's host disrupts traffic to other nodes. */
-export function notInTheWay(picture: TikvState, node: Target, kind: ObstacleKind): Judged {
+export function notInTheWay(picture: TikvState, node: Target, kind: ObstacleKind): CheckVerdict {
   if (!picture.units) return yes('the nodes of a lab have no hosts of their own');
   const { obstacles, doubt } = checkObstacles(picture, node, kind);
   const [first] = obstacles;
@@ -40,14 +40,14 @@ export function notInTheWay(picture: TikvState, node: Target, kind: ObstacleKind
  * Checks that round trips to the node's host are neither slow nor lossy compared with other hosts. Passes if no kernel
  * reports round-trip times.
  */
-export function packetsQuick(picture: TikvState, node: Target): Judged {
+export function packetsQuick(picture: TikvState, node: Target): CheckVerdict {
   const way = wayOf(picture, node);
   if (!way) return yes('hosts do not tell how long their round trips take');
   return way.isSlow || way.isLossy ? no(wayWords(node, way)) : yes(wayWords(node, way));
 }
 
 /** Checks that no network interface on the node's host is flapping. */
-export function keepsItsLink(picture: TikvState, node: Target): Judged {
+export function keepsItsLink(picture: TikvState, node: Target): CheckVerdict {
   if (!picture.units) return yes('the nodes of a lab have no hosts of their own');
   const links = hostStateOf(picture, node)?.links;
   if (!links) return unknown(`the links of the host of ${node} cannot be seen`);
@@ -56,7 +56,7 @@ export function keepsItsLink(picture: TikvState, node: Target): Judged {
 }
 
 /** Checks that this store's `slow_score` in PD is not elevated. */
-export function slowScoreCalm(picture: TikvState, store: Target): Judged {
+export function slowScoreCalm(picture: TikvState, store: Target): CheckVerdict {
   const rise = slowRiseOf(picture, store);
   if (!rise.known) return unknown(`slow_score of ${store}: ${rise.reason}`);
   return rise.value
@@ -65,7 +65,7 @@ export function slowScoreCalm(picture: TikvState, store: Target): Judged {
 }
 
 /** Checks that the store is not slower than the others. A store that serves no regions is not compared and passes. */
-export function servesFast(picture: TikvState, store: Target): Judged {
+export function servesFast(picture: TikvState, store: Target): CheckVerdict {
   if (!picture.vitals.probe.known) return unknown(`the probe: ${picture.vitals.probe.reason}`);
   const service = serviceOf(picture, store);
   if (!service?.isSlow) return yes(`${store} serves no slower than the others`);
@@ -73,14 +73,14 @@ export function servesFast(picture: TikvState, store: Target): Judged {
 }
 
 /** Checks that the port for clients and peers accepts connections. */
-export function clientPortOpen(picture: TikvState, name: Target): Judged {
+export function clientPortOpen(picture: TikvState, name: Target): CheckVerdict {
   const door = storeNamed(picture, name)?.clientPort;
   if (!door?.known) return unknown(`client port of ${name}: ${door?.reason ?? 'it is no store'}`);
   const words = `client port of ${name}: ${clientPortWords(door.value)}`;
   return door.value.kind === 'open' ? yes(words) : no(words);
 }
 
-export function hasSpace(picture: TikvState, name: Target): Judged {
+export function hasSpace(picture: TikvState, name: Target): CheckVerdict {
   const pd = storeNamed(picture, name)?.pd;
   const ratio = pd?.known && pd.value ? freeRatioOf(pd.value) : null;
   if (ratio === null) return unknown(`free space of ${name} is not known`);
@@ -88,13 +88,13 @@ export function hasSpace(picture: TikvState, name: Target): Judged {
   return ratio >= PROFILES[picture.profile].remark.freeRatio ? yes(words) : no(words);
 }
 
-export function noForeignScheduler({ vitals: { scheduling } }: TikvState): Judged {
+export function noForeignScheduler({ vitals: { scheduling } }: TikvState): CheckVerdict {
   const foreign = foreignSchedulers(scheduling);
   if (foreign === null) return unknown('the schedulers of PD are not known');
   return foreign.length === 0 ? yes('PD has only its own schedulers') : no(`PD has ${foreign.join(', ')}`);
 }
 
-export function schedulesFreely(picture: TikvState): Judged {
+export function schedulesFreely(picture: TikvState): CheckVerdict {
   const brakes = brakesIn(picture);
   if (brakes === null) return unknown('limits and pauses of PD are not known');
   return brakes.length === 0 ? yes('nothing keeps PD from scheduling') : no(brakes.map(brakeWords).join(', '));

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import type { Operator } from '../../../app/eval/operator.js';
-import type { Judged, TrialRecord } from '../../../app/eval/scoring/record.js';
+import type { ScoredTrial, TrialRecord } from '../../../app/eval/scoring/record.js';
 import { runTrial } from '../../../app/eval/trial.js';
 import { LAB_TYPES } from '../../../chaos/labs.js';
 import { TIKV_LAB } from '../../../chaos/tikv/lab/type.js';
@@ -22,7 +22,7 @@ const folder = mkdtempSync(join(tmpdir(), 'medic-trial-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 /** All trials share one lab, which is healthy again before each. */
-async function tryOn(fault: string, operator: Operator): Promise<Judged> {
+async function tryOn(fault: string, operator: Operator): Promise<ScoredTrial> {
   const [type] = LAB_TYPES;
   const watch = { ...type.watch, fast: { ...type.watch.fast, holdMs: HOLD_MS } };
   const kind = await type.lab();

@@ -2,7 +2,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { basisChanges, basisText, type Step } from '../../../src/domain/approval/proposal.js';
-import { judgeLook, judgeStep, judgeSteps, type StepToJudge } from '../../../src/policy/judge.js';
+import { evaluateQueryPolicy, evaluateStepPolicy, evaluatePlanPolicy, type StepPolicyInput } from '../../../src/policy/judge.js';
 import { cluster, group, member, NOW } from './cluster.js';
 import { RULES } from './rules.js';
 
@@ -21,7 +21,7 @@ const step = (command: string, over: Partial<Step> = {}): Step => ({
 const YES = { verdict: 'yes', reason: 'it died' } as const;
 const START = step('labctl start tikv-2', { action: 'start-store' });
 
-const input = (over: Partial<StepToJudge> = {}): StepToJudge => ({
+const input = (over: Partial<StepPolicyInput> = {}): StepPolicyInput => ({
   step: START,
   phase: 'proposing',
   cause: { class: 'process-dead', target: 'tikv-2' },
@@ -46,8 +46,8 @@ const input = (over: Partial<StepToJudge> = {}): StepToJudge => ({
   ...over,
 });
 
-const ruling = (over: Partial<StepToJudge> = {}) => judgeStep(input(over)).ruling;
-const stop = (node: string, over: Partial<StepToJudge> = {}) =>
+const ruling = (over: Partial<StepPolicyInput> = {}) => evaluateStepPolicy(input(over)).ruling;
+const stop = (node: string, over: Partial<StepPolicyInput> = {}) =>
   ruling({
     step: step(`labctl stop ${node}`, { target: node }),
     cause: { class: 'x', target: node },
@@ -79,7 +79,7 @@ describe('ruling on a step', () => {
     const blind = { ...cluster([DEAD]), gap: 'PD does not answer' };
     expect(ruling({ step: follow, precondition: null, quorum: blind })).toEqual(asked);
     expect(ruling({ step: follow, precondition: null, phase: 'investigating' })).toMatchObject({ kind: 'forbidden' });
-    expect(judgeLook(follow.call, RULES)).toEqual({
+    expect(evaluateQueryPolicy(follow.call, RULES)).toEqual({
       kind: 'forbidden',
       code: 'MEDIC_POLICY_PHASE',
       reason: 'it is a query that needs approval (it does not end by itself): propose it as a step',
@@ -223,7 +223,7 @@ describe('ruling on a step', () => {
   it('forbids to stop one member after the other in one command, each named by a variable', () => {
     const rolling = 'for i in 1 2 3 4; do labctl stop tikv-$i; labctl start tikv-$i; done';
     const asked = { cause: { class: 'x', target: 'tikv-1' }, quorum: cluster(), precondition: null } as const;
-    const judged = judgeStep(input({ ...asked, step: step(rolling, { target: 'tikv-1' }) }));
+    const judged = evaluateStepPolicy(input({ ...asked, step: step(rolling, { target: 'tikv-1' }) }));
     expect(judged.ruling).toMatchObject({
       kind: 'forbidden',
       code: 'MEDIC_POLICY_QUORUM',
@@ -235,7 +235,7 @@ describe('ruling on a step', () => {
 
   it('takes a target that only the run decides for every member, and says so on the card and in the refusal', () => {
     const asked = { cause: { class: 'x', target: 'tikv-1' }, quorum: cluster(), precondition: null } as const;
-    const judged = judgeStep(input({ ...asked, step: step('n=tikv-1; labctl stop $n', { target: 'tikv-1' }) }));
+    const judged = evaluateStepPolicy(input({ ...asked, step: step('n=tikv-1; labctl stop $n', { target: 'tikv-1' }) }));
     expect(judged.ruling).toMatchObject({
       kind: 'unproven',
       code: 'MEDIC_POLICY_UNPROVEN',
@@ -276,7 +276,7 @@ describe('ruling on a step', () => {
 
 describe('ruling on a proposal and on a look', () => {
   it('takes the worst of its steps and lists every command', () => {
-    const whole = judgeSteps([input(), input({ step: step("sh -c 'frobnicate; labctl ps'") })]);
+    const whole = evaluatePlanPolicy([input(), input({ step: step("sh -c 'frobnicate; labctl ps'") })]);
     expect(whole.ruling.kind).toBe('needs-approval');
     expect(whole.steps.map(({ commands }) => commands)).toEqual([
       ['labctl start tikv-2'],
@@ -286,8 +286,8 @@ describe('ruling on a proposal and on a look', () => {
   });
 
   it('lets a look run only if all of it reads', () => {
-    expect(judgeLook(step('labctl ps | grep x').call, RULES)).toEqual({ kind: 'read', reason: 'it only reads' });
-    expect(judgeLook(step('labctl ps; labctl stop tikv-1').call, RULES)).toEqual({
+    expect(evaluateQueryPolicy(step('labctl ps | grep x').call, RULES)).toEqual({ kind: 'read', reason: 'it only reads' });
+    expect(evaluateQueryPolicy(step('labctl ps; labctl stop tikv-1').call, RULES)).toEqual({
       kind: 'forbidden',
       code: 'MEDIC_POLICY_PHASE',
       reason: 'it is no read: `labctl stop tikv-1`',
@@ -297,7 +297,7 @@ describe('ruling on a proposal and on a look', () => {
 
 describe('the basis of a ruling', () => {
   it('holds target, liveness, impaired members, margin, precondition and the exact steps', () => {
-    expect(judgeStep(input()).basis).toEqual([
+    expect(evaluateStepPolicy(input()).basis).toEqual([
       { fact: 'tikv-2 id', value: '4', compare: 'equal' },
       { fact: 'tikv-2 alive', value: 'no', compare: 'equal' },
       { fact: 'impaired elsewhere', value: 'none', compare: 'fewer' },
@@ -307,13 +307,13 @@ describe('the basis of a ruling', () => {
       { fact: 'command', value: '{"command":"labctl start tikv-2","host":"lab","kind":"shell"}', compare: 'equal' },
       { fact: 'undo', value: '{"kind":"none"}', compare: 'equal' },
     ]);
-    expect(judgeStep(input()).margin).toBe('tightest group region-14: 2 of 3 live, 2 needed');
+    expect(evaluateStepPolicy(input()).margin).toBe('tightest group region-14: 2 of 3 live, 2 needed');
   });
 
   it('tells members that nobody can ask from those that are gone', () => {
     const seen = cluster();
     const members = seen.members.map((one) => (one.id.startsWith('pd') ? { ...one, alive: 'unknown' as const } : one));
-    expect(judgeStep(input({ quorum: { ...seen, members } })).margin).toBe(
+    expect(evaluateStepPolicy(input({ quorum: { ...seen, members } })).margin).toBe(
       'tightest group pd: 0 of 3 live, 3 unknown, 2 needed',
     );
   });
@@ -327,15 +327,15 @@ describe('the basis of a ruling', () => {
         );
         const quorum = cluster([{ ...DEAD, impaired: `silent for ${second} s` }], { observedAt: at, groups: regions });
         const precondition = { verdict: 'yes' as const, reason: `exited ${second} s ago` };
-        return basisText(judgeStep(input({ now: at, quorum, precondition })).basis);
+        return basisText(evaluateStepPolicy(input({ now: at, quorum, precondition })).basis);
       }),
     );
     expect(texts.size).toBe(1);
   });
 
   it('stays the same when PD can be read again meanwhile, but not when it no longer can', () => {
-    const readable = judgeStep(input()).basis;
-    const unreadable = judgeStep(input({ quorum: cluster([DEAD], { gap: 'PD unreadable' }) })).basis;
+    const readable = evaluateStepPolicy(input()).basis;
+    const unreadable = evaluateStepPolicy(input({ quorum: cluster([DEAD], { gap: 'PD unreadable' }) })).basis;
     expect(basisChanges(unreadable, readable)).toEqual([]);
     expect(basisChanges(readable, unreadable)).toEqual([
       'gaps in the picture: none -> it cannot be relied on',
@@ -344,14 +344,14 @@ describe('the basis of a ruling', () => {
   });
 
   it('changes when a second member becomes impaired, and not when a group grows stronger', () => {
-    const before = judgeStep(input()).basis;
-    const worse = judgeStep(input({ quorum: cluster([DEAD, member('tikv-3', 'no', 'paused')]) })).basis;
+    const before = evaluateStepPolicy(input()).basis;
+    const worse = evaluateStepPolicy(input({ quorum: cluster([DEAD, member('tikv-3', 'no', 'paused')]) })).basis;
     expect(basisChanges(before, worse)).toEqual([
       'impaired elsewhere: none -> tikv-3',
       'tightest quorum margin: 0 -> -1',
     ]);
-    const stronger = judgeStep(input({ quorum: cluster([DEAD], { groups: [] }) })).basis;
-    const strong = judgeStep(
+    const stronger = evaluateStepPolicy(input({ quorum: cluster([DEAD], { groups: [] }) })).basis;
+    const strong = evaluateStepPolicy(
       input({ quorum: cluster([DEAD], { groups: [group('region-9', ['tikv-1', 'tikv-3', 'tikv-4'])] }) }),
     ).basis;
     expect(basisChanges(before, strong)).toEqual([]);

@@ -1,16 +1,16 @@
 import type { Agent } from '../../../src/domain/agents/agent.js';
-import type { StepToJudge } from '../../../src/policy/judge.js';
+import type { StepPolicyInput } from '../../../src/policy/judge.js';
 import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { TIKV } from '../../../subjects/tikv/subject.js';
 import { NO_SELF } from '../../support/no-self.js';
 
-type Asked = Pick<StepToJudge, 'step' | 'cause' | 'policy' | 'now' | 'maxPictureAgeMs'> & {
+type Asked = Pick<StepPolicyInput, 'step' | 'cause' | 'policy' | 'now' | 'maxPictureAgeMs'> & {
   readonly agent: Agent;
   readonly picture: TikvState;
 };
 
 /** What the kernel is asked about a step that is proposed on this picture and has not run lately. */
-export const tikvJudgeInput = ({ agent, picture, ...asked }: Asked): StepToJudge => ({
+export const tikvJudgeInput = ({ agent, picture, ...asked }: Asked): StepPolicyInput => ({
   ...asked,
   phase: 'proposing',
   scope: { agent: agent.name, actions: agent.actions },

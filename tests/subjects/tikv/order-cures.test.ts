@@ -3,7 +3,7 @@ import { loadAgent } from '../../../src/config/agent.js';
 import { loadPolicy } from '../../../src/config/policy.js';
 import type { Step } from '../../../src/domain/approval/proposal.js';
 import { inverseOf } from '../../../src/domain/ticket/undo.js';
-import { judgeStep, judgeSteps, type StepToJudge } from '../../../src/policy/judge.js';
+import { evaluateStepPolicy, evaluatePlanPolicy, type StepPolicyInput } from '../../../src/policy/judge.js';
 import type { PolicyFile } from '../../../src/policy/policy-file.js';
 import { LABCTL } from '../../../subjects/shared/processes/labctl.js';
 import { ACTIONS } from '../../../subjects/tikv/actions.js';
@@ -163,7 +163,7 @@ describe('policy on these cures', () => {
       const action = ACTIONS.find(({ name }) => name === step.action)!;
       const back = { step: inverseOf(step, step.inverse), phase: 'undoing' as const, quorum: TIKV.quorum(cured) };
       const judge = (now: TikvState) =>
-        judgeStep({ ...input, ...back, precondition: action.isDone(now, step.target) }).ruling.kind;
+        evaluateStepPolicy({ ...input, ...back, precondition: action.isDone(now, step.target) }).ruling.kind;
       return [[judge(cured), judge(picture)]];
     });
     expect(ruled.length).toBeGreaterThan(0);
@@ -177,9 +177,9 @@ interface Asked {
   readonly rule: readonly [string, string];
 }
 
-const ruling = async (...asked: Parameters<typeof judgeInputs>) => judgeSteps(await judgeInputs(...asked)).ruling;
+const ruling = async (...asked: Parameters<typeof judgeInputs>) => evaluatePlanPolicy(await judgeInputs(...asked)).ruling;
 
-async function judgeInputs(picture: TikvState, policy: PolicyFile, asked: Asked): Promise<StepToJudge[]> {
+async function judgeInputs(picture: TikvState, policy: PolicyFile, asked: Asked): Promise<StepPolicyInput[]> {
   const cure = cureOf(picture, asked.cause, asked.rule);
   const agent = await loadAgent('agents/on-call-triage.md');
   expect(cure.steps.length).toBeGreaterThan(0);

@@ -2,12 +2,12 @@ import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createAct } from '../../../activities/act.js';
 import { createAuthorise } from '../../../activities/authorise.js';
-import { createJudge } from '../../../activities/judge.js';
+import { createPolicyActivities } from '../../../activities/judge.js';
 import { createLook } from '../../../activities/look.js';
 import { createPlaybook } from '../../../activities/playbook.js';
 import type { SubjectContext } from '../../../activities/room.js';
 import { rulesOf } from '../../../activities/room.js';
-import type { RulingDeps } from '../../../activities/ruling.js';
+import type { PolicyDecisionDeps } from '../../../activities/ruling.js';
 import { createSample } from '../../../activities/sample.js';
 import { createThink } from '../../../activities/think.js';
 import { createFileStore } from '../../../src/evidence/file-store.js';
@@ -16,7 +16,7 @@ import { createHttpJournal } from '../../../src/host/http-journal.js';
 import { createLocalHost } from '../../../src/host/local.js';
 import { type ReadyPlaybook, withPlaybooks } from '../../../src/playbooks/actions.js';
 import { NOBODY } from '../../../src/policy/authority.js';
-import { judgeLook } from '../../../src/policy/judge.js';
+import { evaluateQueryPolicy } from '../../../src/policy/judge.js';
 import type { PolicyFile } from '../../../src/policy/policy-file.js';
 import type { Reasoner } from '../../../src/reasoner/reasoner.js';
 import { createRulesReasoner } from '../../../src/reasoner/rules.js';
@@ -171,7 +171,7 @@ function activitiesOf(
   const rooms = new Map([['limiter', room]]);
   const store = createFileStore({ home: folder });
   const journalDir = join(folder, 'journal');
-  const ruling: RulingDeps = {
+  const ruling: PolicyDecisionDeps = {
     desk: { recentRuns: async () => 0 },
     policy: async () => ({ version: 1, environment: 'lab', autonomy: 'playbooks', preApproved }),
     agent: async (name) => ({ ...AGENT, name, actions: ['roll-back'] }),
@@ -180,7 +180,7 @@ function activitiesOf(
     now: Date.now,
   };
   const refuses: Parameters<typeof createLook>[0]['refuses'] = (of, call) => {
-    const { kind, reason } = judgeLook(call, rulesOf(of, NO_SELF));
+    const { kind, reason } = evaluateQueryPolicy(call, rulesOf(of, NO_SELF));
     return kind === 'read' ? null : reason;
   };
   const doubles = activityDoubles(noCounts());
@@ -195,7 +195,7 @@ function activitiesOf(
     ...createSample({ rooms, now: Date.now }),
     ...createPlaybook({ rooms, policy: ruling.policy }),
     ...createThink({ rooms, evidence: store }),
-    ...createJudge({ ...ruling, rooms, onRuling: () => {}, secrets: [] }),
+    ...createPolicyActivities({ ...ruling, rooms, onRuling: () => {}, secrets: [] }),
     ...createAuthorise(ruling),
     ...createAct({
       ...{

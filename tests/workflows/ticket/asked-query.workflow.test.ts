@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { judgeLook } from '../../../src/policy/judge.js';
+import { evaluateQueryPolicy } from '../../../src/policy/judge.js';
 import { MESSAGES, QUERIES } from '../../../workflows/contract.js';
 import { NO_SELF } from '../../support/no-self.js';
 import { withTemporal } from '../../support/temporal.js';
@@ -15,7 +15,7 @@ describe('a query that policy does not let run by itself', () => {
 
   it('is no look', () => {
     const rules = { commandRows: [], httpRows: [], endpoints: {}, self: NO_SELF };
-    expect(judgeLook(call, rules)).toMatchObject({
+    expect(evaluateQueryPolicy(call, rules)).toMatchObject({
       kind: 'forbidden',
       reason: expect.stringContaining('propose it as a step'),
     });

@@ -17,16 +17,16 @@ export interface FindingsInput {
   readonly scope: (hit: ConnectionHit) => RuleFinding['scope'];
 }
 
-interface Judged {
+interface EvaluatedHit {
   readonly trial: Trial;
   readonly hit: ConnectionHit;
   readonly status: RuleFinding['status'];
 }
 
 /** Decides what the trials show about each rule. A rule has one finding for each status that it has on some connection. */
-export function judgeRules(input: FindingsInput): readonly (RuleFinding & { readonly host: string })[] {
-  const byRule = new Map<string, Judged[]>();
-  for (const judged of input.trials.flatMap((trial) => judgeTrial(trial, input))) {
+export function evaluateRules(input: FindingsInput): readonly (RuleFinding & { readonly host: string })[] {
+  const byRule = new Map<string, EvaluatedHit[]>();
+  for (const judged of input.trials.flatMap((trial) => evaluateTrial(trial, input))) {
     const key = `${judged.status} ${judged.hit.host} ${judged.hit.rule.name}`;
     const group = byRule.get(key) ?? [];
     group.push(judged);
@@ -35,9 +35,9 @@ export function judgeRules(input: FindingsInput): readonly (RuleFinding & { read
   return [...byRule.values()].flatMap((all) => (all[0] ? [buildFinding(all[0], all, input)] : []));
 }
 
-function judgeTrial(trial: Trial, { growth }: FindingsInput): readonly Judged[] {
+function evaluateTrial(trial: Trial, { growth }: FindingsInput): readonly EvaluatedHit[] {
   const { hits, result } = trial;
-  const mark = (list: readonly ConnectionHit[], status: Judged['status']) =>
+  const mark = (list: readonly ConnectionHit[], status: EvaluatedHit['status']) =>
     list.map((hit) => ({ trial, hit, status }));
   if (result === null) return mark(hits, 'unverified');
   if (!hasFailed(result))
@@ -66,7 +66,7 @@ function mayOutlastHandshake({ rule, packet, isCertain }: ConnectionHit, growth:
   return isCertain || (growth === null ? packet.stage === 'data' || rule.isRandom : growth > 0);
 }
 
-function buildFinding(first: Judged, all: readonly Judged[], input: FindingsInput) {
+function buildFinding(first: EvaluatedHit, all: readonly EvaluatedHit[], input: FindingsInput) {
   const { host, rule } = first.hit;
   const trials = [...new Set(all.map(({ trial }) => trial))];
   const scope = input.scope(first.hit);
@@ -92,7 +92,7 @@ function describeTrial({ from, to, result }: Trial, others: number): string {
   return `the connection from ${connection}${more} ${result.timedOut > 0 ? 'times out' : 'is refused'}${share}`;
 }
 
-function describeCounter({ status }: Judged, growth: number | null): string {
+function describeCounter({ status }: EvaluatedHit, growth: number | null): string {
   if (growth !== null && growth > 0) return `the rule's counter grew by ${growth} meanwhile`;
   if (status !== 'blocks') return 'no counter shows whether the rule applies';
   return growth === null ? 'the rule matches its packets' : 'the rule is next in line to drop its packets';

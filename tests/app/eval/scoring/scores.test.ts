@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { type Campaign, planTrials } from '../../../../app/eval/scoring/campaign.js';
 import { compareScores } from '../../../../app/eval/scoring/compare.js';
-import type { Judged, TrialRecord } from '../../../../app/eval/scoring/record.js';
+import type { ScoredTrial, TrialRecord } from '../../../../app/eval/scoring/record.js';
 import { scoresOf } from '../../../../app/eval/scoring/scores.js';
 import { judgedTrial } from '../../../support/judged-trial.js';
 
@@ -16,7 +16,7 @@ const CAMPAIGN: Campaign = {
   seed: 7,
 };
 
-const judged = (number: number, arm: string, won: boolean): Judged =>
+const judged = (number: number, arm: string, won: boolean): ScoredTrial =>
   judgedTrial({ trial: { number, fault: 'node_kill', arm, seed: number }, truth: won ? 'gone' : 'present' });
 
 describe('the plan of a campaign', () => {

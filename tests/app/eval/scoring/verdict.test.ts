@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
-import { type Claim, judgeTrial, type Seen } from '../../../../app/eval/scoring/verdict.js';
+import { type Claim, scoreTrial, type Seen } from '../../../../app/eval/scoring/verdict.js';
 import { LAB_TYPES } from '../../../../chaos/labs.js';
 import type { RightEnd } from '../../../../chaos/protocol.js';
 import { SYMPTOMS } from '../../../../chaos/tikv/symptoms.js';
 
-const judge = (seen: Seen) => judgeTrial(seen, SYMPTOMS);
+const judge = (seen: Seen) => scoreTrial(seen, SYMPTOMS);
 
 const REPAIRED: RightEnd = { kind: 'repaired', cause: 'process-dead' };
 

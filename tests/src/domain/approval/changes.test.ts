@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { whatChanged } from '../../../../src/domain/approval/changes.js';
-import type { Basis, RulingKind } from '../../../../src/domain/approval/proposal.js';
+import type { Basis, PolicyDecisionKind } from '../../../../src/domain/approval/proposal.js';
 
-const on = (kind: RulingKind, process: string) => ({
+const on = (kind: PolicyDecisionKind, process: string) => ({
   ruling: { kind, reason: 'because' },
   basis: [{ fact: 'step 1: process', value: process, compare: 'equal' }] satisfies Basis,
 });
