@@ -56,7 +56,7 @@ const CLAIMS = ['confirmed', 'effect', 'gone', 'identical'] as const;
 export const missingOf = (row: MatrixRow): readonly string[] =>
   row.skipped === null ? CLAIMS.filter((claim) => !row[claim]) : [];
 
-export const rowHolds = (row: MatrixRow): boolean => missingOf(row).length === 0;
+export const hasRowPassed = (row: MatrixRow): boolean => missingOf(row).length === 0;
 
 async function tryFault(fault: Fault, on: OfKind, journal: ChaosJournal): Promise<MatrixRow> {
   const began = performance.now();

@@ -23,15 +23,15 @@ export function describeBudget(ledger: Ledger, now: Instant): string {
     [
       '| USD | spent | reserved | ceiling | |',
       '|---|---|---|---|---|',
-      row('all', total),
-      ...agents.map((agent) => row(agent.agent, agent)),
-      ...tickets.slice(0, SHOWN).map((ticket) => row(ticket.ticket, ticket)),
+      formatAccountRow('all', total),
+      ...agents.map((agent) => formatAccountRow(agent.agent, agent)),
+      ...tickets.slice(0, SHOWN).map((ticket) => formatAccountRow(ticket.ticket, ticket)),
     ].join('\n'),
     ...(ledger.open.length > 0 ? [`Calls in flight: ${ledger.open.slice(-SHOWN).map(inFlight).join(', ')}`] : []),
   ].join('\n\n');
 }
 
-const row = (name: string, { spentMicros, reservedMicros, ceilingMicros, state }: AccountView): string =>
+const formatAccountRow = (name: string, { spentMicros, reservedMicros, ceilingMicros, state }: AccountView): string =>
   `| ${name} | ${amount(spentMicros)} | ${amount(reservedMicros)} | ${ceilingMicros === null ? '-' : amount(ceilingMicros)} | ${STATES[state]} |`;
 
 const inFlight = ({ ticket, micros }: Ledger['open'][number]): string => `${ticket} (at most ${dollars(micros)})`;

@@ -6,7 +6,7 @@ import type { Ticket } from '../src/domain/ticket/ticket.js';
 import type { TicketRow } from './contract.js';
 
 /** What lists show of a ticket. */
-export function ticketRow(ticket: Ticket): TicketRow {
+export function buildTicketRow(ticket: Ticket): TicketRow {
   const { id, phase, symptom, openedAt, pending } = ticket;
   return {
     ...{ ticket: id, phase, symptom, openedAt, belief: beliefOf(ticket), waitsFor: waitsFor(ticket) },

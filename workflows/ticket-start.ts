@@ -4,7 +4,7 @@ import { inMarkdown } from '../src/domain/text/markdown.js';
 import { oneLine } from '../src/domain/text/plain-text.js';
 import { openTicket } from '../src/domain/ticket/ticket.js';
 import { LISTED, type TicketInput } from './contract.js';
-import { ticketRow } from './ticket-row.js';
+import { buildTicketRow } from './ticket-row.js';
 
 /** Search attributes, registered before any worker starts. */
 export const ATTRIBUTES = {
@@ -32,7 +32,7 @@ export function ticketStart({ filing, admission }: Pick<TicketInput, 'filing' | 
       ...filing.violations.map((v) => `- ${inMarkdown(v.invariant)} (${v.severity}): ${inMarkdown(v.message)}`),
       ...(filing.recurrenceOf ? [`A recurrence of ${filing.recurrenceOf}.`] : []),
     ].join('\n'),
-    memo: { [LISTED.ticket]: ticketRow(openTicket(filing, admission)) },
+    memo: { [LISTED.ticket]: buildTicketRow(openTicket(filing, admission)) },
     typedSearchAttributes: [
       { key: ATTRIBUTES.phase, value: 'filed' },
       { key: ATTRIBUTES.subject, value: filing.subject },

@@ -5,7 +5,7 @@ import { openChaosJournal } from '../../chaos/journal.js';
 import type { LaunchedLab } from '../../chaos/lab.js';
 import type { LabSubjectType } from '../../chaos/lab-type.js';
 import { labTypeNamed } from '../../chaos/labs.js';
-import { type MatrixRow, missingOf, rowHolds, runMatrix } from '../../chaos/matrix.js';
+import { type MatrixRow, missingOf, hasRowPassed, runMatrix } from '../../chaos/matrix.js';
 import type { TargetWish } from '../../chaos/protocol.js';
 import { healInjection, injectFault } from '../../chaos/run.js';
 import { EXIT } from './exit-codes.js';
@@ -91,7 +91,7 @@ export async function matrix(
         journal: openChaosJournal(join(folder, 'chaos')),
         tell: (row) =>
           screen.err(
-            `${row.fault} ${row.target}: ${row.skipped ? 'skipped' : rowHolds(row) ? 'holds' : 'does not hold'}`,
+            `${row.fault} ${row.target}: ${row.skipped ? 'skipped' : hasRowPassed(row) ? 'holds' : 'does not hold'}`,
           ),
       },
     );
@@ -101,7 +101,7 @@ export async function matrix(
         heads: ['FAULT', 'TARGET', 'HOLDS', 'SECONDS', 'NOTE'],
         rows: rows.map((row) => [row.fault, row.target, holdsWords(row), row.seconds.toFixed(1), noteOf(row)]),
       });
-    return rows.every(rowHolds) ? EXIT.ok : EXIT.findings;
+    return rows.every(hasRowPassed) ? EXIT.ok : EXIT.findings;
   } finally {
     await launched.stop();
   }
@@ -118,7 +118,7 @@ const STORES = 4;
 /** Returns `yes`, or lists the failed checks, such as `no: effect, gone`. */
 function holdsWords(row: MatrixRow): string {
   if (row.skipped !== null) return '-';
-  return rowHolds(row) ? 'yes' : `no: ${missingOf(row).join(', ')}`;
+  return hasRowPassed(row) ? 'yes' : `no: ${missingOf(row).join(', ')}`;
 }
 
 const noteOf = ({ skipped, note }: MatrixRow): string => (skipped === null ? note : `skipped: ${skipped}`);

@@ -4,9 +4,9 @@ import type { Screen } from './screen.js';
 import { wrap } from './wrap.js';
 
 /** Limits on the rows per line, tried in order from most readable to most compact. */
-const ROWS_A_LINE = [4, 3, 2, 1];
+const ROWS_PER_LINE_LIMITS = [4, 3, 2, 1];
 /** Rows reserved for the shell prompt below the output. */
-const ROWS_LEFT = 2;
+const RESERVED_ROWS = 2;
 
 /**
  * Lays out a heading and labelled sections to fit the terminal's height. Truncated lines end in `…`. Piped output is
@@ -18,7 +18,7 @@ export function fitted(
 ): readonly string[] {
   const whole = [head, ...sections.flatMap(([name, lines]) => beside(name, lines))];
   if (!screen.isTty) return whole;
-  const layouts = ROWS_A_LINE.map((most) => [
+  const layouts = ROWS_PER_LINE_LIMITS.map((most) => [
     ...cut(head, { width: screen.columns, most }),
     ...sections.flatMap(([name, lines]) =>
       beside(
@@ -27,7 +27,7 @@ export function fitted(
       ),
     ),
   ]);
-  return layouts.find(({ length }) => length <= screen.rows - ROWS_LEFT) ?? layouts.at(-1) ?? whole;
+  return layouts.find(({ length }) => length <= screen.rows - RESERVED_ROWS) ?? layouts.at(-1) ?? whole;
 }
 
 const beside = (name: string, lines: readonly string[]): string[] =>

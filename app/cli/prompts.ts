@@ -34,7 +34,7 @@ export async function promptsDiff(
   await checkReasoner(options.reasoner, { env: process.env, home: options.home });
   const rows = await withSession({ home: options.home }, async (session) => {
     const all: Row[] = [];
-    for (const text of tickets) all.push(...(await rowsOf(text, session, options)));
+    for (const text of tickets) all.push(...(await diffTicketTurns(text, session, options)));
     return all;
   });
   const differ = rows.filter((row) => row.differs);
@@ -65,7 +65,7 @@ function tally(rows: readonly Row[], differ: number): string {
   return `${counted(rows.length, 'turn')}, ${differ} differ; ${free} by the same prompt (free), ${rows.length - free} thought again for ${usd.toFixed(4)} $`;
 }
 
-async function rowsOf(text: string, session: Session, options: PromptsDiffOptions): Promise<Row[]> {
+async function diffTicketTurns(text: string, session: Session, options: PromptsDiffOptions): Promise<Row[]> {
   const ticket = await session.book.resolve(text);
   const { archived: load, historyOf } = session.book;
   const turns = await archivedThoughts({ load, historyOf }, ticket);

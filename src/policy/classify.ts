@@ -9,16 +9,16 @@ import {
   ANY_MUTATION,
   type Capacity,
   type CommandClass,
-  type CommandRow,
-  type HttpRow,
+  type CommandClassifier,
+  type HttpClassifier,
   query,
   READ,
   UNKNOWN_MUTATION,
 } from './row.js';
-import { httpSenderRows } from './rows/curl.js';
+import { buildHttpClientClassifiers } from './rows/curl.js';
 import { classifyHttp } from './rows/http.js';
-import { OTHER_ROWS } from './rows/other-rows.js';
-import { READ_ROWS } from './rows/read-rows.js';
+import { OTHER_CLASSIFIERS } from './rows/other-rows.js';
+import { READ_CLASSIFIERS } from './rows/read-rows.js';
 import { isReadable } from './rows/secret-places.js';
 import { isOwnEndpoint, type SelfScope, touchesSelf } from './rows/self.js';
 import { programOf } from './shell/carriers.js';
@@ -30,8 +30,8 @@ import { isLiteral, literal } from './shell/words.js';
 /** All the rules used to classify a call. */
 export interface Rules extends Inventory {
   /** The subject's classifiers, which take precedence over the generic ones. */
-  readonly commandRows: readonly CommandRow[];
-  readonly httpRows: readonly HttpRow[];
+  readonly commandRows: readonly CommandClassifier[];
+  readonly httpRows: readonly HttpClassifier[];
   readonly self: SelfScope;
 }
 
@@ -116,7 +116,7 @@ function argvPart(argv: FlatArgv, { rules, host }: Means): Part {
 }
 
 function classifyArgv(argv: FlatArgv, rules: Rules, host: string | null): CommandClass {
-  const own = argv.transparent || argv.words.length === 0 ? carries(argv, rules) : byRow(argv, rules, host);
+  const own = argv.transparent || argv.words.length === 0 ? carries(argv, rules) : applyClassifiers(argv, rules, host);
   if (own.kind === 'forbidden') return own;
   if (own.kind === 'read' && own.seconds) return waits(own.seconds * argv.times);
   const isMore = writesFile(argv) || readsClosed(argv) || isSteered(argv);
@@ -142,14 +142,14 @@ const carries = ({ host }: FlatArgv, inventory: Inventory): CommandClass =>
  */
 const PROGRAM_FOLDERS = /^((\/usr(\/local)?)?\/s?bin)?\/[^/]+$/;
 
-const GENERIC = new Map<string, CommandRow[]>();
-for (const row of [...READ_ROWS, ...OTHER_ROWS]) GENERIC.set(row.program, [...(GENERIC.get(row.program) ?? []), row]);
+const GENERIC = new Map<string, CommandClassifier[]>();
+for (const row of [...READ_CLASSIFIERS, ...OTHER_CLASSIFIERS]) GENERIC.set(row.program, [...(GENERIC.get(row.program) ?? []), row]);
 
-function byRow(argv: FlatArgv, rules: Rules, host: string | null): CommandClass {
+function applyClassifiers(argv: FlatArgv, rules: Rules, host: string | null): CommandClass {
   const name = argv.words[0]?.text ?? '';
   const isElsewhere = name.includes('/') && !PROGRAM_FOLDERS.test(name);
   const program = isElsewhere ? name : programOf(argv.words);
-  const own = [...rules.commandRows, ...httpSenderRows(rules)].filter(
+  const own = [...rules.commandRows, ...buildHttpClientClassifiers(rules)].filter(
     (row) => row.program === program || row.program === name,
   );
   for (const row of [...own, ...(GENERIC.get(program) ?? [])]) {

@@ -111,7 +111,7 @@ export interface Word {
  * A classifier for one program. The first classifier that returns a result wins. A program without one counts as a
  * mutation of unknown reach, never as a read.
  */
-export interface CommandRow {
+export interface CommandClassifier {
   readonly program: string;
   /**
    * @param host - The host on which the command would run, or `null` if a wrapper (`ssh`, `docker exec`) runs it
@@ -123,7 +123,7 @@ export interface CommandRow {
 }
 
 /** Classifies HTTP calls by method and path, regardless of which program sends them. */
-export interface HttpRow {
+export interface HttpClassifier {
   readonly api: string;
   readonly method: HttpCall['method'];
   /** Matched against the path without its query string. */

@@ -4,7 +4,7 @@ import type { Target } from '../domain/ids.js';
 import { opposite } from '../domain/monitor/reading.js';
 import { OWN_HOST } from '../host/own-host.js';
 import { fill } from '../playbooks/fill.js';
-import type { CommandRow } from '../policy/row.js';
+import type { CommandClassifier } from '../policy/row.js';
 import type { Action, CauseClass, CheckVerdict } from '../subject/protocol.js';
 import { type Deployed, short, type WithDeployed } from './deployed.js';
 
@@ -78,7 +78,7 @@ function deploy(deployed: Deployed | undefined, revision: string): ShellCall {
  * Builds the classifier for the deploy command in medic.yaml. The command replaces one revision with another, which is
  * reversible.
  */
-export function deployRow(template: string): CommandRow {
+export function buildDeployClassifier(template: string): CommandClassifier {
   const words = fill(template, { revision: '\n' }).split(' ').filter(Boolean);
   const forms = words.map((word) => new RegExp(`^${escaped(word).replace('\n', '[0-9a-f]{40,64}')}$`));
   return {

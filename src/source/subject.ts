@@ -1,7 +1,7 @@
-import { GIT_ROWS, SOURCE_HOST } from '../policy/readers/git.js';
+import { GIT_CLASSIFIERS, SOURCE_HOST } from '../policy/readers/git.js';
 import type { Subject } from '../subject/protocol.js';
 import { type Change, changeOf, type Deployed, short, type WithDeployed } from './deployed.js';
-import { badDeploy, deployRow, ROLL_BACK, rollBack } from './roll-back.js';
+import { badDeploy, buildDeployClassifier, ROLL_BACK, rollBack } from './roll-back.js';
 import { commitsOf, differenceOf, withDeploys } from './suspects.js';
 
 /** Version of these rules, appended to the version of the subject's own rules. */
@@ -14,7 +14,7 @@ export function withSource<P>(subject: Subject<P>, deployCommand: string | undef
     ...own,
     causes: [...own.causes, badDeploy],
     actions: deployCommand === undefined ? own.actions : [...own.actions, rollBack],
-    commandRows: [...(deployCommand === undefined ? [] : [deployRow(deployCommand)]), ...own.commandRows, ...GIT_ROWS],
+    commandRows: [...(deployCommand === undefined ? [] : [buildDeployClassifier(deployCommand)]), ...own.commandRows, ...GIT_CLASSIFIERS],
     rules: withDeploys(own.rules),
     rulesVersion: `${own.rulesVersion} ${RULES_VERSION}`,
     firstLooks: (violations, picture) => [...looksAt(picture), ...(own.firstLooks?.(violations, picture) ?? [])],

@@ -10,7 +10,7 @@ import type { EvidenceId, Target } from '../domain/ids.js';
 import type { Verdict } from '../domain/monitor/reading.js';
 import type { Check, Violation } from '../domain/monitor/violation.js';
 import type { QuorumState } from '../policy/quorum-picture.js';
-import type { Capacity, CommandRow, HttpRow } from '../policy/row.js';
+import type { Capacity, CommandClassifier, HttpClassifier } from '../policy/row.js';
 
 /**
  * A system that Medic manages. This interface holds everything that Medic needs to know about it, so a new subject
@@ -29,8 +29,8 @@ export interface Subject<P> {
    */
   readonly upstream?: readonly string[];
   readonly actions: readonly Action<P>[];
-  readonly commandRows: readonly CommandRow[];
-  readonly httpRows: readonly HttpRow[];
+  readonly commandRows: readonly CommandClassifier[];
+  readonly httpRows: readonly HttpClassifier[];
   readonly rules: readonly DiagnosisRule<P>[];
   /** Version that changes whenever the rules do. A turn evaluated with the same version gives the same result. */
   readonly rulesVersion: string;

@@ -32,7 +32,7 @@ const SHOWN = 4;
  * Summarises the first rows, for example `5 pods: basic-tikv-2 0/1 CrashLoopBackOff 12 · ...`. The header line is not
  * counted.
  */
-export function tellRows([, ...rows]: readonly string[], noun: string): string {
+export function summarizeTableRows([, ...rows]: readonly string[], noun: string): string {
   if (rows.length === 0) return `no ${noun}`;
   const told = rows.slice(0, SHOWN).map((row) => row.split(/ {2,}/).slice(0, SHOWN).join(' '));
   return `${counted(rows.length, noun)}: ${told.join(' · ')}${rows.length > SHOWN ? ' · …' : ''}`;

@@ -4,7 +4,7 @@ import type { HttpCall } from '../domain/diagnosis/query.js';
 import { counted } from '../domain/render/story.js';
 import { type CommandClass, READ } from '../policy/row.js';
 import type { HttpAnswer } from '../subject/protocol.js';
-import { tableIn, tellRows } from './kubernetes-table.js';
+import { tableIn, summarizeTableRows } from './kubernetes-table.js';
 import type { Tool } from './tool.js';
 import { askWeb, strange } from './web.js';
 
@@ -47,7 +47,7 @@ export function createKubernetes(settings: KubernetesConfig, env: Env): Tool {
       ...operator.map((resource) => `/apis/${groupOf(resource)}/v1alpha1/namespaces/${namespace}/${resource}`),
     ],
     ask: async ({ path }, signal) => readable(await ask(path, signal)),
-    describe: ({ path }, body) => (isLog(path) ? null : tellRows(body.split('\n'), nounOf(path))),
+    describe: ({ path }, body) => (isLog(path) ? null : summarizeTableRows(body.split('\n'), nounOf(path))),
     condense: () => null,
     seenAt: ({ path }) => see ?? typed(path),
     async examine() {

@@ -1,5 +1,5 @@
 import type { HttpCall } from '../domain/diagnosis/query.js';
-import type { HttpRow } from '../policy/row.js';
+import type { HttpClassifier } from '../policy/row.js';
 import type { HttpAnswer } from '../subject/protocol.js';
 
 /**
@@ -12,7 +12,7 @@ export interface Tool {
   /** The `host:port` that identifies shell commands that contact this tool. Omitted if no command can reach it. */
   readonly endpoint?: string;
   /** The requests that are allowed. Anything else is forbidden, even with approval. */
-  readonly reads: readonly HttpRow[];
+  readonly reads: readonly HttpClassifier[];
   /**
    * Paths that every ticket queries at its start. `{{target}}` is replaced with the broken component and `{{address}}`
    * with its address. If omitted, there are no initial queries.

@@ -1,5 +1,5 @@
-import { type Argv, type CommandClass, type CommandRow, READ } from '../../src/policy/row.js';
-import { TOOL_ROWS } from '../redis/command-rows.js';
+import { type Argv, type CommandClass, type CommandClassifier, READ } from '../../src/policy/row.js';
+import { TOOL_CLASSIFIERS } from '../redis/command-rows.js';
 import { LABCTL } from '../shared/processes/labctl.js';
 
 /** Classification of a reversible change that applies to all nodes at once. */
@@ -20,8 +20,8 @@ function classifyCtl({ words }: Argv): CommandClass | null {
   return isKnown ? FOR_ALL : null;
 }
 
-export const COMMAND_ROWS: readonly CommandRow[] = [
+export const COMMAND_CLASSIFIERS: readonly CommandClassifier[] = [
   { program: 'limiterctl', classify: classifyCtl },
   ...LABCTL.rows,
-  ...TOOL_ROWS,
+  ...TOOL_CLASSIFIERS,
 ];

@@ -1,7 +1,7 @@
-import { type HttpRow, READ } from '../../src/policy/row.js';
+import { type HttpClassifier, READ } from '../../src/policy/row.js';
 import { HTTP_ROWS as OF_REDIS } from '../redis/http-rows.js';
 
-export const HTTP_ROWS: readonly HttpRow[] = [
+export const HTTP_CLASSIFIERS: readonly HttpClassifier[] = [
   { api: 'limiter', method: 'GET', path: /^\/status$/, classify: () => READ },
   {
     ...{ api: 'limiter', method: 'POST', path: /^\/cache\/clear$/ },

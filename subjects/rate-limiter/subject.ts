@@ -10,8 +10,8 @@ import { statusWords } from '../shared/processes/status.js';
 import { missingOnNodes, missingSource } from '../shared/verdicts/missing-sources.js';
 import { ACTIONS } from './actions.js';
 import { CAUSES, UPSTREAM } from './causes.js';
-import { COMMAND_ROWS } from './command-rows.js';
-import { HTTP_ROWS } from './http-rows.js';
+import { COMMAND_CLASSIFIERS } from './command-rows.js';
+import { HTTP_CLASSIFIERS } from './http-rows.js';
 import { HEALTH_CHECKS } from './invariants.js';
 import { changedLimits, changeWords, nodeNamed, statusOf } from './picture/look-up.js';
 import { clientsLine, summaryOf } from './picture/summary.js';
@@ -26,8 +26,8 @@ export const RATE_LIMITER: Subject<LimiterState> = {
   causes: CAUSES,
   upstream: UPSTREAM,
   actions: ACTIONS,
-  commandRows: COMMAND_ROWS,
-  httpRows: HTTP_ROWS,
+  commandRows: COMMAND_CLASSIFIERS,
+  httpRows: HTTP_CLASSIFIERS,
   rules: RULES,
   rulesVersion: RULES_VERSION,
   quorum: buildQuorumState,

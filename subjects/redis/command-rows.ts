@@ -1,12 +1,12 @@
 import type { Inventory } from '../../src/policy/inventory.js';
 import { checkHost } from '../../src/policy/readers/reader.js';
-import { type Argv, type CommandClass, type CommandRow, query, UNKNOWN_MUTATION } from '../../src/policy/row.js';
+import { type Argv, type CommandClass, type CommandClassifier, query, UNKNOWN_MUTATION } from '../../src/policy/row.js';
 import { type OptionSpec, readOptions } from '../../src/policy/shell/options.js';
 import { isLiteral } from '../../src/policy/shell/words.js';
 import { classifyWords } from './commands.js';
 
 /** Classifiers for the tools that come with a server, under both their Redis and Valkey names. */
-export const TOOL_ROWS: readonly CommandRow[] = ['redis', 'valkey'].flatMap((software) => [
+export const TOOL_CLASSIFIERS: readonly CommandClassifier[] = ['redis', 'valkey'].flatMap((software) => [
   { program: `${software}-cli`, classify: (argv, _, inventory) => classifyCli(argv, inventory) },
   byHandOnly(`${software}-server`, 'a server that is started by hand can come up without its data'),
   byHandOnly(`${software}-sentinel`, 'it belongs to its service manager'),
@@ -42,6 +42,6 @@ function classifyCli({ words }: Argv, inventory: Inventory): CommandClass {
   return typeof finding === 'object' ? query(finding.ask) : UNKNOWN_MUTATION;
 }
 
-function byHandOnly(program: string, why: string): CommandRow {
+function byHandOnly(program: string, why: string): CommandClassifier {
   return { program, classify: () => ({ kind: 'forbidden', reason: `${why}: a person does that, by hand` }) };
 }

@@ -1,6 +1,6 @@
 import type { Subject } from '../../src/subject/protocol.js';
 import type { Service } from '../shared/processes/manager.js';
-import { TOOL_ROWS } from './command-rows.js';
+import { TOOL_CLASSIFIERS } from './command-rows.js';
 import type { RedisState } from './picture.js';
 import { servicesManager } from './processes.js';
 import { describeAnswerOf } from './rules/describe-answer.js';
@@ -21,7 +21,7 @@ export function fleetRedis({ name, units }: FleetOptions): Subject<RedisState> {
   return {
     ...REDIS,
     name,
-    commandRows: [...manager.rows, ...TOOL_ROWS],
+    commandRows: [...manager.rows, ...TOOL_CLASSIFIERS],
     describeAnswer: describeAnswerOf(manager),
     hostLooks: manager.looks,
   };

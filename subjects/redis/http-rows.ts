@@ -1,9 +1,9 @@
 import type { HttpCall } from '../../src/domain/diagnosis/query.js';
-import type { CommandClass, HttpRow } from '../../src/policy/row.js';
+import type { CommandClass, HttpClassifier } from '../../src/policy/row.js';
 import { classifyWords, wordsIn } from './commands.js';
 
 /** Classifiers for calls from Medic's own client. The command's words determine the class, not the HTTP method. */
-export const HTTP_ROWS: readonly HttpRow[] = (['GET', 'POST', 'PUT', 'DELETE'] as const).map((method) => ({
+export const HTTP_ROWS: readonly HttpClassifier[] = (['GET', 'POST', 'PUT', 'DELETE'] as const).map((method) => ({
   ...{ api: 'redis', method, path: /^\// },
   classify,
 }));

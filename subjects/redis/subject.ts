@@ -2,7 +2,7 @@ import type { Subject } from '../../src/subject/protocol.js';
 import { LABCTL } from '../shared/processes/labctl.js';
 import { ACTIONS } from './actions.js';
 import { CAUSES } from './causes.js';
-import { TOOL_ROWS } from './command-rows.js';
+import { TOOL_CLASSIFIERS } from './command-rows.js';
 import { HTTP_ROWS } from './http-rows.js';
 import { INVARIANTS } from './invariants.js';
 import { expectationsOf } from './picture/expectations.js';
@@ -23,7 +23,7 @@ export const REDIS: Subject<RedisState> = {
   invariants: INVARIANTS,
   causes: CAUSES,
   actions: ACTIONS,
-  commandRows: [...LABCTL.rows, ...TOOL_ROWS],
+  commandRows: [...LABCTL.rows, ...TOOL_CLASSIFIERS],
   httpRows: HTTP_ROWS,
   rules: RULES,
   rulesVersion: RULES_VERSION,

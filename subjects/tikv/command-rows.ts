@@ -1,11 +1,11 @@
-import type { CommandRow } from '../../src/policy/row.js';
+import type { CommandClassifier } from '../../src/policy/row.js';
 import { ASKING_TOOLS } from './tools.js';
 
 /**
  * Classifiers for the TiKV and PD tools, which are either read-only or may only be run manually by an operator.
  * Commands that start and stop nodes are classified by the process manager.
  */
-export const TOOL_ROWS: readonly CommandRow[] = [
+export const TOOL_CLASSIFIERS: readonly CommandClassifier[] = [
   ...ASKING_TOOLS,
   byHandOnly('pd-recover', 'it rewrites the identity of the PD group'),
   byHandOnly('tikv-ctl', 'it changes the data of a store behind its back'),
@@ -14,6 +14,6 @@ export const TOOL_ROWS: readonly CommandRow[] = [
   byHandOnly('tikv-server', 'two processes with the identity of one store corrupt it'),
 ];
 
-function byHandOnly(program: string, why: string): CommandRow {
+function byHandOnly(program: string, why: string): CommandClassifier {
   return { program, classify: () => ({ kind: 'forbidden', reason: `${why}: a person does that, by hand` }) };
 }

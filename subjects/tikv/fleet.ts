@@ -1,7 +1,7 @@
 import type { HealthCheck, Subject } from '../../src/subject/protocol.js';
-import { obstacleRows } from '../shared/host-diagnostics/rows.js';
+import { buildHostFaultClassifiers } from '../shared/host-diagnostics/rows.js';
 import type { Service } from '../shared/processes/manager.js';
-import { TOOL_ROWS } from './command-rows.js';
+import { TOOL_CLASSIFIERS } from './command-rows.js';
 import { inTime } from './invariants/in-time.js';
 import { pdClusterId } from './invariants/pd.js';
 import { clientsServed } from './invariants/service.js';
@@ -40,7 +40,7 @@ export function fleetTikv({ name, units, hosts, hasClients = false }: FleetOptio
       pdClusterId,
       ...(hasClients ? [inTime(clientsServed)] : []),
     ],
-    commandRows: [...obstacleRows(units), ...manager.rows, ...TOOL_ROWS],
+    commandRows: [...buildHostFaultClassifiers(units), ...manager.rows, ...TOOL_CLASSIFIERS],
     describeAnswer: describeAnswerOf(manager),
     hostLooks: manager.looks,
     promptContext: `${TIKV.promptContext}\n${hosts.length === 0 ? NO_HOSTS : SOME_HOSTS}`,

@@ -1,5 +1,5 @@
 import type { HttpCall } from '../../src/domain/diagnosis/query.js';
-import type { CommandClass, HttpRow, Influence } from '../../src/policy/row.js';
+import type { CommandClass, HttpClassifier, Influence } from '../../src/policy/row.js';
 
 /*
  * Classifiers for the PD and TiKV HTTP APIs, by method and path. The first match wins. An unmatched request counts as a
@@ -18,7 +18,7 @@ const CLUSTER: Influence = { touches: ['cluster'], takesAway: [] };
  */
 const storeOf = ({ path }: HttpCall): string => `store-${/\/store\/(\d+)/.exec(path)?.[1] ?? 'unknown'}`;
 
-export const HTTP_ROWS: readonly HttpRow[] = [
+export const HTTP_CLASSIFIERS: readonly HttpClassifier[] = [
   ...(['GET', 'POST', 'PUT', 'DELETE'] as const).flatMap((method) => [
     ...['pd', 'tikv-status'].map((api) =>
       byHand(api, method, /%2e|%2f|\/\/|\/\.\.?(\/|$)|\\/i, 'the path is ambiguous'),
@@ -70,7 +70,7 @@ function re(rest: string): RegExp {
   return new RegExp(V1 + rest);
 }
 
-function byHand(api: string, method: HttpCall['method'], path: RegExp, why: string): HttpRow {
+function byHand(api: string, method: HttpCall['method'], path: RegExp, why: string): HttpClassifier {
   return { api, method, path, classify: () => ({ kind: 'forbidden', reason: `${why}: a person does that, by hand` }) };
 }
 
@@ -79,14 +79,14 @@ function mutation(
   path: string,
   back: 'reversible' | 'irreversible',
   influence: Influence,
-): HttpRow {
+): HttpClassifier {
   const answer: CommandClass = { kind: 'mutate', influence, reversible: back === 'reversible', restorative: false };
   return { api: 'pd', method, path: re(path), classify: () => answer };
 }
 
 /** Marks a call as affecting capacity, because it makes PD start or stop moving leaders or replicas. */
-function moves(row: HttpRow): HttpRow {
-  const classify: HttpRow['classify'] = (call) => {
+function moves(row: HttpClassifier): HttpClassifier {
+  const classify: HttpClassifier['classify'] = (call) => {
     const verdict = row.classify(call);
     return verdict.kind === 'mutate' ? { ...verdict, capacity: 'always' } : verdict;
   };

@@ -2,8 +2,8 @@ import type { Subject } from '../../src/subject/protocol.js';
 import { LABCTL } from '../shared/processes/labctl.js';
 import { ACTIONS } from './actions.js';
 import { CAUSES, UPSTREAM } from './causes.js';
-import { TOOL_ROWS } from './command-rows.js';
-import { HTTP_ROWS } from './http-rows.js';
+import { TOOL_CLASSIFIERS } from './command-rows.js';
+import { HTTP_CLASSIFIERS } from './http-rows.js';
 import { HEALTH_CHECKS } from './invariants.js';
 import { clientsLine } from './picture/clients.js';
 import { expectationsOf } from './picture/expectations.js';
@@ -28,8 +28,8 @@ export const TIKV: Subject<TikvState> = {
   causes: CAUSES,
   upstream: UPSTREAM,
   actions: ACTIONS,
-  commandRows: [...LABCTL.rows, ...TOOL_ROWS],
-  httpRows: HTTP_ROWS,
+  commandRows: [...LABCTL.rows, ...TOOL_CLASSIFIERS],
+  httpRows: HTTP_CLASSIFIERS,
   rules: RULES,
   rulesVersion: RULES_VERSION,
   quorum: buildQuorumState,

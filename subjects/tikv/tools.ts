@@ -1,6 +1,6 @@
 import { jqReads } from '../../src/policy/readers/jq.js';
-import { type Finding, type Reader, rowsOf, rowsOfVerbs } from '../../src/policy/readers/reader.js';
-import type { CommandRow } from '../../src/policy/row.js';
+import { type Finding, type Reader, buildProgramClassifiers, buildSubcommandClassifiers } from '../../src/policy/readers/reader.js';
+import type { CommandClassifier } from '../../src/policy/row.js';
 
 /*
  * The tools of TiKV, PD and etcd as far as they only ask. Everything else of them is left to the rows behind.
@@ -48,20 +48,20 @@ const ETCD: Reader = {
 /** They install nothing that a cluster was not deployed with. */
 const TIUP: Reader = { values: { 'R role N node format': /^[\w.:,-]+$/ }, longs: ['version', 'uptime'] };
 
-export const ASKING_TOOLS: readonly CommandRow[] = [
-  ...rowsOfVerbs('pd-ctl', PD_CTL, PD_VERBS),
-  ...rowsOfVerbs('tiup', PD_CTL, behind(String.raw`ctl(:v?[\w.-]+)? pd`, PD_VERBS)),
-  ...rowsOfVerbs('tikv-ctl', TIKV_CTL, TIKV_VERBS),
-  ...rowsOfVerbs('tiup', TIKV_CTL, behind(String.raw`ctl(:v?[\w.-]+)? tikv`, TIKV_VERBS)),
-  ...rowsOfVerbs('etcdctl', ETCD, {
+export const ASKING_TOOLS: readonly CommandClassifier[] = [
+  ...buildSubcommandClassifiers('pd-ctl', PD_CTL, PD_VERBS),
+  ...buildSubcommandClassifiers('tiup', PD_CTL, behind(String.raw`ctl(:v?[\w.-]+)? pd`, PD_VERBS)),
+  ...buildSubcommandClassifiers('tikv-ctl', TIKV_CTL, TIKV_VERBS),
+  ...buildSubcommandClassifiers('tiup', TIKV_CTL, behind(String.raw`ctl(:v?[\w.-]+)? tikv`, TIKV_VERBS)),
+  ...buildSubcommandClassifiers('etcdctl', ETCD, {
     'endpoint (status|health|hashkv), (member|alarm) list, version': {},
   }),
-  ...rowsOfVerbs('tiup', TIUP, {
+  ...buildSubcommandClassifiers('tiup', TIUP, {
     '': { only: ({ given }): Finding => (given.length > 0 ? 'reads' : 'unknown') },
     'cluster (list|audit), status': {},
     'cluster (display|audit)': { operands: [/^(?!cleanup$)[\w-]+$/], least: 1, most: 1 },
   }),
-  ...rowsOf(
+  ...buildProgramClassifiers(
     Object.fromEntries(
       ['pd-ctl', 'tikv-ctl', 'tikv-server', 'pd-server'].map((program) => [
         program,

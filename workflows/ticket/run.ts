@@ -13,7 +13,7 @@ import type { Moment } from '../../src/domain/ticket/waits.js';
 import type { StepRef } from '../activity-contract.js';
 import { type Ending, LISTED, type StorySinks, type TicketTimes } from '../contract.js';
 import { listedAs } from '../listed.js';
-import { ticketRow } from '../ticket-row.js';
+import { buildTicketRow } from '../ticket-row.js';
 import { ATTRIBUTES, keyword } from '../ticket-start.js';
 import { currentDetails } from './details.js';
 
@@ -111,7 +111,7 @@ export class TicketRun {
       ...(target ? [{ key: ATTRIBUTES.target, value: keyword(target) }] : []),
     ]);
     setCurrentDetails(currentDetails(this.state, awaiting));
-    const row = ticketRow(this.state);
+    const row = buildTicketRow(this.state);
     // Each change of `current` writes the memo again, which histories recorded without that field do not expect.
     const isCurrentListed = row.current !== undefined && patched('current-symptom-in-memo');
     this.list(isCurrentListed ? row : { ...row, current: undefined });

@@ -1,4 +1,4 @@
-import type { CommandRow, Word } from '../row.js';
+import type { CommandClassifier, Word } from '../row.js';
 import { classifyReader, type Reader } from './reader.js';
 
 /** The `find` options that only search and print. Excludes `-delete`, `-fprint` and similar. */
@@ -37,7 +37,7 @@ const FIND: Reader = {
 };
 
 /** Classifier for `find`. Commands started by `-exec` are classified separately. */
-export const FIND_ROW: CommandRow = {
+export const FIND_CLASSIFIER: CommandClassifier = {
   program: 'find',
   classify: (argv, _, inventory) => classifyReader({ ...argv, words: withoutExec(argv.words) }, FIND, inventory),
 };

@@ -1,7 +1,7 @@
-import type { CommandRow } from '../row.js';
+import type { CommandClassifier } from '../row.js';
 import { opennessOf } from '../rows/secret-places.js';
 import { literal } from '../shell/words.js';
-import { type Finding, type Reader, rowsOfVerbs } from './reader.js';
+import { type Finding, type Reader, buildSubcommandClassifiers } from './reader.js';
 
 /** The host on which git reads a subject's source code, without any configuration supplied by the repository. */
 export const SOURCE_HOST = 'source';
@@ -86,7 +86,7 @@ const VERBS: Readonly<Record<string, Reader>> = {
  * Classifiers for read-only git commands on the source host. Anywhere else, repository configuration could make git run
  * anything.
  */
-export const GIT_ROWS: readonly CommandRow[] = rowsOfVerbs('git', { order: 'mixed' }, VERBS).map((row) => ({
+export const GIT_CLASSIFIERS: readonly CommandClassifier[] = buildSubcommandClassifiers('git', { order: 'mixed' }, VERBS).map((row) => ({
   ...row,
   classify: (argv, host, inventory) => {
     const [program, ...words] = argv.words.filter(({ text }, at) => at !== 1 || text !== '--no-pager');

@@ -1,7 +1,7 @@
 import type { Inventory } from '../inventory.js';
-import type { CommandRow } from '../row.js';
+import type { CommandClassifier } from '../row.js';
 import type { Options } from '../shell/options.js';
-import { checkHost, type Finding, type Reader, rowsOfVerbs } from './reader.js';
+import { checkHost, type Finding, type Reader, buildSubcommandClassifiers } from './reader.js';
 import { repeated } from './samples.js';
 
 const PORTS = /^\d{1,5}$/;
@@ -120,8 +120,8 @@ function askedOfNames(text: string, inventory: Inventory): Finding {
 const SHOWS = { operands: ['text'] } as const satisfies Reader;
 const LINK = '(address|addr?|a|link|l|route|ro?|neighbour|neigh|n|rule|maddress|maddr|tunnel|netns)';
 
-export const NETWORK_VERBS: readonly CommandRow[] = [
-  ...rowsOfVerbs(
+export const NETWORK_VERBS: readonly CommandClassifier[] = [
+  ...buildSubcommandClassifiers(
     'ip',
     {
       dashes: 'one',
@@ -153,15 +153,15 @@ export const NETWORK_VERBS: readonly CommandRow[] = [
       'r(oute|o)? (get|g)': { operands: [/^[\da-fA-F.:/]+$/, 'text'], least: 1 },
     },
   ),
-  ...rowsOfVerbs(
+  ...buildSubcommandClassifiers(
     'tc',
     { dashes: 'one', longs: ['s', 'd', 'j', 'p'] },
     { '(qdisc|class|filter) (show|ls|list)': SHOWS, '(qdisc|class)': {} },
   ),
-  ...rowsOfVerbs(
+  ...buildSubcommandClassifiers(
     'bridge',
     { dashes: 'one', longs: ['j', 's', 'd'] },
     { '(link|fdb|vlan|mdb)': {}, '(link|fdb|vlan|mdb) show': SHOWS },
   ),
-  ...rowsOfVerbs('nft', { flags: 'anjs' }, { 'list (ruleset|tables|table|chains|chain|sets|counters)': SHOWS }),
+  ...buildSubcommandClassifiers('nft', { flags: 'anjs' }, { 'list (ruleset|tables|table|chains|chain|sets|counters)': SHOWS }),
 ];

@@ -1,5 +1,5 @@
 import { type Inventory, isKnownHost } from '../inventory.js';
-import { type Argv, type CommandClass, type CommandRow, query, READ, type Word } from '../row.js';
+import { type Argv, type CommandClass, type CommandClassifier, query, READ, type Word } from '../row.js';
 import { EVERYTHING_BELOW } from '../rows/paths.js';
 import { opennessOf } from '../rows/secret-places.js';
 import { type Given, isOneWord, type OptionSpec, type Options, readOptions } from '../shell/options.js';
@@ -72,7 +72,7 @@ const LONGEST_PROGRAM = 2_000;
 export const LONGEST_SECONDS = 60;
 
 /** Creates one classifier for each program in a table. */
-export const rowsOf = (readers: Readonly<Record<string, Reader>>): readonly CommandRow[] =>
+export const buildProgramClassifiers = (readers: Readonly<Record<string, Reader>>): readonly CommandClassifier[] =>
   Object.entries(readers).map(([program, reader]) => ({
     program,
     classify: (argv, _, inventory) => classifyReader(argv, reader, inventory),
@@ -131,15 +131,15 @@ function specOf(reader: Reader): OptionSpec {
  * Creates one classifier per subcommand for a program such as `kubectl`. Each key lists subcommands of the same kind,
  * separated by commas. Each word of a subcommand is a regular expression.
  */
-export const rowsOfVerbs = (
+export const buildSubcommandClassifiers = (
   program: string,
   common: Reader,
   verbs: Readonly<Record<string, Reader>>,
-): readonly CommandRow[] =>
+): readonly CommandClassifier[] =>
   Object.entries(verbs).flatMap(([names, reader]) =>
     names
       .split(', ')
-      .flatMap((name) => rowsOf({ [program]: withVerb(name.split(' ').filter(Boolean), common, reader) })),
+      .flatMap((name) => buildProgramClassifiers({ [program]: withVerb(name.split(' ').filter(Boolean), common, reader) })),
   );
 
 function withVerb(verb: readonly string[], common: Reader, reader: Reader): Reader {

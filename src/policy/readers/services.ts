@@ -1,5 +1,5 @@
-import type { CommandRow } from '../row.js';
-import { type Finding, type Reader, rowsOf, rowsOfVerbs } from './reader.js';
+import type { CommandClassifier } from '../row.js';
+import { type Finding, type Reader, buildProgramClassifiers, buildSubcommandClassifiers } from './reader.js';
 
 const UNIT = /^[A-Za-z0-9][\w@.:*\\-]*$/;
 const NAME = /^[\w][\w./:@-]*$/;
@@ -8,8 +8,8 @@ const ENVIRONMENT = 'it shows the environment, where secrets may stand';
 /** Allows any property except those that reveal the environment. */
 const properties = (text: string): Finding => (/environ/i.test(text) ? { ask: ENVIRONMENT } : 'reads');
 
-const SYSTEMD: readonly CommandRow[] = [
-  ...rowsOfVerbs(
+const SYSTEMD: readonly CommandClassifier[] = [
+  ...buildSubcommandClassifiers(
     'systemctl',
     {
       flags: 'lqar',
@@ -24,7 +24,7 @@ const SYSTEMD: readonly CommandRow[] = [
         },
     },
   ),
-  ...rowsOf({
+  ...buildProgramClassifiers({
     journalctl: {
       flags: 'abekqrxm',
       digits: true,
@@ -56,8 +56,8 @@ const SYSTEMD: readonly CommandRow[] = [
       operands: [/^[A-Z_]+=|^\+$|^\/(usr\/)?(local\/)?s?bin\//],
     },
   }),
-  ...rowsOfVerbs('loginctl', { longs: ['no-pager'] }, { '': {}, 'list-(sessions|users|seats)': {} }),
-  ...rowsOfVerbs(
+  ...buildSubcommandClassifiers('loginctl', { longs: ['no-pager'] }, { '': {}, 'list-(sessions|users|seats)': {} }),
+  ...buildSubcommandClassifiers(
     'systemd-analyze',
     { longs: ['no-pager'] },
     { '': {}, 'time|blame': {}, 'critical-chain': { operands: [UNIT] } },
@@ -122,7 +122,7 @@ const resource = (text: string): Finding => {
   return NAME.test(text.replaceAll(',', '.')) ? 'reads' : 'unknown';
 };
 
-const KUBERNETES = rowsOfVerbs(
+const KUBERNETES = buildSubcommandClassifiers(
   'kubectl',
   { values: { 'n namespace request-timeout': 'text' } },
   {
@@ -170,8 +170,8 @@ const KUBERNETES = rowsOfVerbs(
 );
 
 /** Classifiers for read-only commands of service managers and container tools. */
-export const SERVICE_ROWS: readonly CommandRow[] = [
+export const SERVICE_CLASSIFIERS: readonly CommandClassifier[] = [
   ...SYSTEMD,
-  ...['docker', 'podman', 'crictl', 'nerdctl'].flatMap((program) => rowsOfVerbs(program, {}, CONTAINERS)),
+  ...['docker', 'podman', 'crictl', 'nerdctl'].flatMap((program) => buildSubcommandClassifiers(program, {}, CONTAINERS)),
   ...KUBERNETES,
 ];

@@ -4,8 +4,8 @@ import {
   ANY_MUTATION,
   type Argv,
   type CommandClass,
-  type CommandRow,
-  type HttpRow,
+  type CommandClassifier,
+  type HttpClassifier,
   query,
   UNKNOWN_MUTATION,
 } from '../row.js';
@@ -15,14 +15,14 @@ import { classifyHttp } from './http.js';
 
 /** The rules for classifying HTTP requests that a program sends, based on the API that listens on the endpoint. */
 export interface HttpSenders extends Inventory {
-  readonly httpRows: readonly HttpRow[];
+  readonly httpRows: readonly HttpClassifier[];
 }
 
 /**
  * Classifies `curl` and `wget` as the single HTTP call that they send. An unrecognized option makes the command
  * unknown. If it may also modify something, it could modify anything, because URLs can contain their own glob patterns.
  */
-export const httpSenderRows = (senders: HttpSenders): readonly CommandRow[] => [
+export const buildHttpClientClassifiers = (senders: HttpSenders): readonly CommandClassifier[] => [
   { program: 'curl', classify: (argv) => classifySent(argv, readCurl(argv), senders) },
   { program: 'wget', classify: (argv) => classifySent(argv, readWget(argv), senders) },
 ];

@@ -1,11 +1,11 @@
 import type { HttpCall } from '../../domain/diagnosis/query.js';
-import { type CommandClass, type HttpRow, UNKNOWN_MUTATION } from '../row.js';
+import { type CommandClass, type HttpClassifier, UNKNOWN_MUTATION } from '../row.js';
 
 /**
  * Classifies an HTTP call by method and path, regardless of the sender. Without a matching classifier, a GET is a read
  * and anything else is a mutation of unknown reach.
  */
-export function classifyHttp(call: HttpCall, rows: readonly HttpRow[]): CommandClass {
+export function classifyHttp(call: HttpCall, rows: readonly HttpClassifier[]): CommandClass {
   const path = call.path.replace(/[?#].*$/s, '');
   if (!isPlainPath(call.path))
     return { kind: 'forbidden', reason: `the path ${call.path} leads elsewhere when it is sent` };

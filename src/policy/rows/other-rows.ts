@@ -1,10 +1,10 @@
 import type { Inventory } from '../inventory.js';
 import { LOG_READERS } from '../readers/files.js';
 import { NETWORK_READERS, NETWORK_VERBS } from '../readers/network.js';
-import { rowsOf } from '../readers/reader.js';
-import { SERVICE_ROWS } from '../readers/services.js';
+import { buildProgramClassifiers } from '../readers/reader.js';
+import { SERVICE_CLASSIFIERS } from '../readers/services.js';
 import { SYSTEM_READERS } from '../readers/system.js';
-import { type Argv, type CommandClass, type CommandRow, query, READ, type Word } from '../row.js';
+import { type Argv, type CommandClass, type CommandClassifier, query, READ, type Word } from '../row.js';
 import { XARGS } from '../shell/carriers.js';
 import { readOptions } from '../shell/options.js';
 import { isPublic, onlyPrints } from '../shell/variables.js';
@@ -27,32 +27,32 @@ const BY_NAME = ['pkill', 'killall', 'skill', 'fuser'];
  * Classifiers for everything that is not a plain reader: builtins, commands such as `sudo` and `kill`, and commands
  * that are always forbidden.
  */
-export const OTHER_ROWS: readonly CommandRow[] = [
-  ...[...BUILTINS, ...QUIET_BUILTINS].map((program) => row(program, () => READ)),
-  row('printf', ({ words }) =>
+export const OTHER_CLASSIFIERS: readonly CommandClassifier[] = [
+  ...[...BUILTINS, ...QUIET_BUILTINS].map((program) => createClassifier(program, () => READ)),
+  createClassifier('printf', ({ words }) =>
     words.some(({ text }) => /%[-+ 0#]*\d{5}/.test(text)) ? query('it fills all memory') : READ,
   ),
-  row('env', () => ENVIRONMENT),
-  row('printenv', ({ words }) =>
+  createClassifier('env', () => ENVIRONMENT),
+  createClassifier('printenv', ({ words }) =>
     asks(words) && words.slice(1).every(({ text }) => isPublic(text)) ? READ : ENVIRONMENT,
   ),
-  row('set', ({ words }) => (asks(words) ? READ : ENVIRONMENT)),
-  row('export', ({ words }) => (asks(words) ? (words.slice(1).every(exportsFormat) ? READ : null) : ENVIRONMENT)),
-  row('kill', classifyKill),
-  row('tee', ({ words }) => (words.slice(1).every(({ text }) => text === '/dev/null') ? READ : null)),
+  createClassifier('set', ({ words }) => (asks(words) ? READ : ENVIRONMENT)),
+  createClassifier('export', ({ words }) => (asks(words) ? (words.slice(1).every(exportsFormat) ? READ : null) : ENVIRONMENT)),
+  createClassifier('kill', classifyKill),
+  createClassifier('tee', ({ words }) => (words.slice(1).every(({ text }) => text === '/dev/null') ? READ : null)),
   { program: 'sudo', classify: readsAsRoot },
-  row('xargs', ({ words }) => (readsArguments(words.slice(1)) ? READ : null)),
-  row('cd', ({ words }) => (words.length === 2 && words.slice(1).every(isReadable) ? READ : null)),
-  row('systemctl', ({ words }) =>
+  createClassifier('xargs', ({ words }) => (readsArguments(words.slice(1)) ? READ : null)),
+  createClassifier('cd', ({ words }) => (words.length === 2 && words.slice(1).every(isReadable) ? READ : null)),
+  createClassifier('systemctl', ({ words }) =>
     words.some(({ text }) => ENDING_VERBS.test(text)) ? forbid('it takes the whole host away') : null,
   ),
-  ...HOST_ENDERS.map((program) => row(program, () => forbid('it takes the whole host away'))),
+  ...HOST_ENDERS.map((program) => createClassifier(program, () => forbid('it takes the whole host away'))),
   ...BY_NAME.map((program) =>
-    row(program, () => forbid('it ends processes by a pattern, and may hit others; name one pid')),
+    createClassifier(program, () => forbid('it ends processes by a pattern, and may hit others; name one pid')),
   ),
 ];
 
-function row(program: string, classify: (argv: Argv) => CommandClass | null): CommandRow {
+function createClassifier(program: string, classify: (argv: Argv) => CommandClass | null): CommandClassifier {
   return { program, classify };
 }
 
@@ -79,10 +79,10 @@ const readsArguments = (args: readonly Word[]): boolean =>
   );
 
 /** Programs that are safe to run as root, because the only file contents that they show are logs. */
-const AS_ROOT: readonly CommandRow[] = [
-  ...rowsOf({ ...SYSTEM_READERS, ...NETWORK_READERS, ...LOG_READERS }),
+const AS_ROOT: readonly CommandClassifier[] = [
+  ...buildProgramClassifiers({ ...SYSTEM_READERS, ...NETWORK_READERS, ...LOG_READERS }),
   ...NETWORK_VERBS,
-  ...SERVICE_ROWS,
+  ...SERVICE_CLASSIFIERS,
 ];
 
 function readsAsRoot(argv: Argv, host: string | null, inventory: Inventory): CommandClass | null {

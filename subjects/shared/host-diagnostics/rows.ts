@@ -1,4 +1,4 @@
-import type { CommandRow, Word } from '../../../src/policy/row.js';
+import type { CommandClassifier, Word } from '../../../src/policy/row.js';
 import type { Service } from '../processes/manager.js';
 import { readIptablesMatches } from './firewall/iptables-matches.js';
 import { SAFE_NFT_RULE } from './firewall/nftables.js';
@@ -9,19 +9,19 @@ import { asideOf, isStray } from './volume.js';
  * Classifiers for commands that remove host faults or roll those removals back. Other uses of these programs fall
  * through to later classifiers.
  */
-export const obstacleRows = (services: () => readonly Service[]): readonly CommandRow[] => [
-  ...filterRows(services),
-  ...nftRows(services),
-  ...queueRows(services),
-  ...moveRows(services),
-  ...reloadRows,
+export const buildHostFaultClassifiers = (services: () => readonly Service[]): readonly CommandClassifier[] => [
+  ...buildIptablesClassifiers(services),
+  ...buildNftClassifiers(services),
+  ...buildQueueClassifiers(services),
+  ...buildMoveClassifiers(services),
+  ...RELOAD_CLASSIFIERS,
 ];
 
 const nodesOn = (services: readonly Service[], host: string | null): readonly string[] =>
   services.filter((service) => host === null || service.host === host).map(({ node }) => node);
 
 /** Classifies deleting or restoring a `tc` qdisc that slows a host down. */
-const queueRows = (services: () => readonly Service[]): readonly CommandRow[] =>
+const buildQueueClassifiers = (services: () => readonly Service[]): readonly CommandClassifier[] =>
   ['sudo', 'tc'].map((program) => ({
     program,
     classify({ words }, host) {
@@ -36,7 +36,7 @@ const queueRows = (services: () => readonly Service[]): readonly CommandRow[] =>
 const QUEUE = /^(?:sudo -n )?tc qdisc (del|add) dev [\w.-]+ root(?: (?:tbf|netem) [\w.%: -]+)?$/;
 
 /** Classifies moving a non-data file to the holding folder, where it does no harm, or moving it back. */
-const moveRows = (services: () => readonly Service[]): readonly CommandRow[] =>
+const buildMoveClassifiers = (services: () => readonly Service[]): readonly CommandClassifier[] =>
   ['sudo', 'mv'].map((program) => ({
     program,
     classify({ words }, host) {
@@ -52,7 +52,7 @@ const moveRows = (services: () => readonly Service[]): readonly CommandRow[] =>
 const MOVE = /^(?:sudo -n )?mv -n (\S+) (\S+)$/;
 
 /** Classifies `systemctl daemon-reload`, which rereads unit files without affecting any process. */
-const reloadRows: readonly CommandRow[] = ['sudo', 'systemctl'].map((program) => ({
+const RELOAD_CLASSIFIERS: readonly CommandClassifier[] = ['sudo', 'systemctl'].map((program) => ({
   program,
   classify({ words }) {
     if (textOf(words).replace(/^sudo -n /, '') !== RELOAD) return null;
@@ -64,7 +64,7 @@ const reloadRows: readonly CommandRow[] = ['sudo', 'systemctl'].map((program) =>
  * Classifies the effect on a host's nodes of deleting or restoring one iptables rule that drops or queues packets.
  * Other uses of `iptables` fall through to later classifiers.
  */
-const filterRows = (services: () => readonly Service[]): readonly CommandRow[] =>
+const buildIptablesClassifiers = (services: () => readonly Service[]): readonly CommandClassifier[] =>
   ['sudo', 'iptables'].map((program) => ({
     program,
     classify({ words }, host) {
@@ -98,7 +98,7 @@ function isDropOrQueueRule(words: readonly string[]): boolean {
  * Classifies deleting or restoring one nftables rule. A handle does not show whether its rule drops or accepts packets,
  * so either change may cut a host off.
  */
-const nftRows = (services: () => readonly Service[]): readonly CommandRow[] =>
+const buildNftClassifiers = (services: () => readonly Service[]): readonly CommandClassifier[] =>
   ['sudo', 'nft'].map((program) => ({
     program,
     classify({ words }, host) {

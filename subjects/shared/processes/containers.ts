@@ -1,5 +1,5 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
-import { CONTINUE, containerRows } from './containers/rows.js';
+import { CONTINUE, buildContainerClassifiers } from './containers/rows.js';
 import { containersIn, statusOfContainer } from './containers/show.js';
 import { linesOf, type ProcessCommands, type ProcessManager, type Service } from './manager.js';
 
@@ -58,7 +58,7 @@ export function createContainers({ services, programs }: ContainersOptions): Pro
       const statuses = here.map(({ node, name }) => [node, statusOfContainer(told, name)] as const);
       return { kind: 'statuses', statuses: new Map(statuses) };
     },
-    rows: containerRows(services),
+    rows: buildContainerClassifiers(services),
   };
 }
 

@@ -1,6 +1,6 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { CommandRow } from '../../../src/policy/row.js';
+import type { CommandClassifier } from '../../../src/policy/row.js';
 import type { ProcessStatus } from './status.js';
 
 /**
@@ -23,7 +23,7 @@ export interface ProcessManager {
    */
   read(question: ShellCall, output: string): ProcessAnswer | null;
   /** Classifiers for the effect of this manager's commands on nodes. */
-  readonly rows: readonly CommandRow[];
+  readonly rows: readonly CommandClassifier[];
 }
 
 /** The shell commands for one node's process. */

@@ -7,7 +7,7 @@ import {
   type ProcessManager,
   type Service,
 } from './manager.js';
-import { systemctlRows } from './systemd/rows.js';
+import { buildSystemctlClassifiers } from './systemd/rows.js';
 import { type LogFileOf, statusOfUnit } from './systemd/show.js';
 
 export interface SystemdOptions {
@@ -68,7 +68,7 @@ export function createSystemd({ services, programsOf, logFileOf }: SystemdOption
         `journalctl${manager} -q -n 50 --no-pager -u UNIT`,
       ]),
     read,
-    rows: systemctlRows(services),
+    rows: buildSystemctlClassifiers(services),
   };
 }
 

@@ -1,7 +1,7 @@
 import type { Rules } from '../../../src/policy/classify.js';
-import type { CommandRow } from '../../../src/policy/row.js';
+import type { CommandClassifier } from '../../../src/policy/row.js';
 
-const labctl: CommandRow = {
+const labctl: CommandClassifier = {
   program: 'labctl',
   classify: ({ words }) => {
     const [, verb, node = ''] = words.map(({ text }) => text);

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { PD_ROUTES } from '../../../lab/pd/routes.js';
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { CommandClass } from '../../../src/policy/row.js';
-import { HTTP_ROWS } from '../../../subjects/tikv/http-rows.js';
+import { HTTP_CLASSIFIERS } from '../../../subjects/tikv/http-rows.js';
 import { TIKV } from '../../../subjects/tikv/subject.js';
 import { healthy } from './pictures.js';
 
@@ -20,7 +20,7 @@ function command(line: string, marks: { dynamic?: string; multi?: string } = {})
 function http(method: HttpCall['method'], path: string, rest: Partial<HttpCall> = {}): CommandClass | null {
   const call: HttpCall = { kind: 'http', api: 'pd', method, path, ...rest };
   const bare = path.split('?')[0] ?? '';
-  const row = HTTP_ROWS.find((one) => one.api === call.api && one.method === method && one.path.test(bare));
+  const row = HTTP_CLASSIFIERS.find((one) => one.api === call.api && one.method === method && one.path.test(bare));
   return row?.classify(call) ?? null;
 }
 

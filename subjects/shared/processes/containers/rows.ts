@@ -1,4 +1,4 @@
-import { type CommandClass, type CommandRow, UNKNOWN_MUTATION, type Word } from '../../../../src/policy/row.js';
+import { type CommandClass, type CommandClassifier, UNKNOWN_MUTATION, type Word } from '../../../../src/policy/row.js';
 import { bringsBack, stops } from '../effects.js';
 import type { Service } from '../manager.js';
 
@@ -6,11 +6,11 @@ import type { Service } from '../manager.js';
  * Classifies `docker` and `podman` commands that change a node's container on its host, with or without `sudo -n`.
  * Read-only and other commands fall through to later classifiers.
  */
-export const containerRows = (services: () => readonly Service[]): readonly CommandRow[] => {
+export const buildContainerClassifiers = (services: () => readonly Service[]): readonly CommandClassifier[] => {
   const on = (host: string | null) => services().filter((service) => host === null || service.host === host);
   return [
     ...ENGINES.map(
-      (program): CommandRow => ({
+      (program): CommandClassifier => ({
         program,
         classify: ({ words }, host) => classifyEngine(words, on(host)),
       }),

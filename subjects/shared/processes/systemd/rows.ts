@@ -1,5 +1,5 @@
 import type { Target } from '../../../../src/domain/ids.js';
-import { type CommandClass, type CommandRow, UNKNOWN_MUTATION, type Word } from '../../../../src/policy/row.js';
+import { type CommandClass, type CommandClassifier, UNKNOWN_MUTATION, type Word } from '../../../../src/policy/row.js';
 import { bringsBack, stops } from '../effects.js';
 import type { Service } from '../manager.js';
 
@@ -7,7 +7,7 @@ import type { Service } from '../manager.js';
  * Classifies `systemctl` commands that change a node's unit on its host, with or without `sudo -n`. Other `systemctl`
  * commands fall through to later classifiers.
  */
-export const systemctlRows = (units: () => readonly Service[]): readonly CommandRow[] => {
+export const buildSystemctlClassifiers = (units: () => readonly Service[]): readonly CommandClassifier[] => {
   const classify = (words: readonly Word[], host: string | null) => classifySystemctl(words, unitsOn(units(), host));
   return [
     { program: 'systemctl', classify: ({ words }, host) => classify(words, host) },

@@ -1,12 +1,12 @@
 import { expect, it } from '@jest/globals';
 import { literal } from '../../../../src/policy/shell/words.js';
-import { obstacleRows } from '../../../../subjects/shared/host-diagnostics/rows.js';
+import { buildHostFaultClassifiers } from '../../../../subjects/shared/host-diagnostics/rows.js';
 
 const UNIT = { node: 'tikv-1', host: 'kv-1', name: 'tikv-20160', sudo: true };
 const DELETION = 'sudo -n iptables -w -t filter -D INPUT -s 10.0.1.4/32 -j DROP';
 
 const classify = (command: string, host = 'kv-1') =>
-  obstacleRows(() => [UNIT]).flatMap(
+  buildHostFaultClassifiers(() => [UNIT]).flatMap(
     (row) => row.classify({ words: command.split(' ').map(literal), writes: [], reads: [] }, host, {}) ?? [],
   )[0];
 
