@@ -19,7 +19,7 @@ import type { Report, Violation } from '../src/domain/monitor/violation.js';
 import type { Notification } from '../src/domain/ticket/notification.js';
 import type { ProofRule } from '../src/domain/ticket/proof.js';
 import type { Admission, CarriedTicket, Errand, Filing, Taken, Ticket } from '../src/domain/ticket/ticket.js';
-import type { TrailEvent } from '../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../src/domain/ticket/trail.js';
 import type { Moment, Rung } from '../src/domain/ticket/waits.js';
 
 /**
@@ -266,14 +266,14 @@ export interface DispatcherHolds {
 export const LISTED = { ticket: 'row', desk: 'holds' } as const;
 
 /** Query `trail(after)`: the events with a higher sequence number. */
-export type TrailAnswer = readonly TrailEvent[];
+export type TimelineQueryResult = readonly TimelineEvent[];
 
 /**
  * Sinks: the story as it happens. Registered as no-ops where nobody listens. `began`: when the trouble did, as whoever listens may
  * have come in the middle of it.
  */
-export type StorySinks = {
-  story: { event(ticket: TicketId, event: TrailEvent, began: Instant): void };
+export type NarrativeSinks = {
+  story: { event(ticket: TicketId, event: TimelineEvent, began: Instant): void };
 };
 
 /** What activities ask of a desk; carried out by a Temporal client. */

@@ -9,7 +9,7 @@ import { MedicError } from '../../src/domain/errors.js';
 import type { TicketId } from '../../src/domain/ids.js';
 import { counted } from '../../src/domain/render/story.js';
 import { tellTime } from '../../src/domain/render/tell-time.js';
-import type { TrailEvent } from '../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
 import { ownSecrets } from '../../src/evidence/own-secrets.js';
@@ -102,7 +102,7 @@ async function asTicket(
   const agent = await loadAgent(join(agentsFolder(), `${name}.md`));
   const ticket = await startErrand(deps, { agent, material, title: titleOf(material), askedBy: by });
   // The ticket is escalated immediately if the agent's tools fail.
-  const tellWait = (event: TrailEvent) => {
+  const tellWait = (event: TimelineEvent) => {
     if (event.type === 'waited')
       screen.err(`${ticket} tells ${event.why} at ${tellTime(event.until)}; it goes on without you, too`);
   };

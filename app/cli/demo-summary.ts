@@ -2,7 +2,7 @@ import type { RightEnd, Truth } from '../../chaos/protocol.js';
 import { between, type Instant, type TicketId } from '../../src/domain/ids.js';
 import type { ProfileName } from '../../src/domain/profile.js';
 import type { ProofResult } from '../../src/domain/ticket/proof.js';
-import type { TrailEvent } from '../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import type { TicketStatus } from '../../workflows/contract.js';
 
 /** The outcome of the demo, taking the injector's view into account. `other` means that no expected kind applies. */
@@ -47,13 +47,13 @@ export interface DemoFacts extends DemoFault {
   readonly ticket: TicketId;
   readonly phase: string;
   readonly confirmedAt: Instant;
-  readonly events: readonly TrailEvent[];
+  readonly events: readonly TimelineEvent[];
   readonly status: TicketStatus;
 }
 
 export function summarise(facts: DemoFacts): DemoSummary {
   const { fault, ticket, phase, confirmedAt, events, status, faultTruth, profile } = facts;
-  const since = (event: TrailEvent | undefined) => (event ? between(confirmedAt, event.at) : null);
+  const since = (event: TimelineEvent | undefined) => (event ? between(confirmedAt, event.at) : null);
   const thought = events.findLast((event) => event.type === 'thought');
   return {
     fault,

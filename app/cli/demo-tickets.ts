@@ -5,7 +5,7 @@ import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
 import { getDispatcherId, QUERIES } from '../../workflows/contract.js';
 import type { TicketBook } from '../client/ticket-book.js';
 import type { Screen } from './screen.js';
-import { createStoryPrinter } from './story-printer.js';
+import { createNarrativePrinter } from './story-printer.js';
 import { follow } from './trail.js';
 
 export interface Followed {
@@ -35,7 +35,7 @@ export async function followTickets(
 ): Promise<Followed> {
   let followed: Followed = { ticket: first, phase: 'filed' };
   for (let ticket: TicketId | null = first; ticket; ticket = await nextTicket(client, ticket)) {
-    const printer = createStoryPrinter(screen, { depth: 'brief', start, answerable: { id: ticket, home } });
+    const printer = createNarrativePrinter(screen, { depth: 'brief', start, answerable: { id: ticket, home } });
     const phase = await follow(book, ticket, printer, { until: (at) => waitsForSomebody(at, screen) });
     const hasActed = (await book.status(ticket)).spent.acts > 0;
     if (ticket === first || hasActed || !isClosed(phase)) followed = { ticket, phase };

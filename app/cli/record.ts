@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { MedicError } from '../../src/domain/errors.js';
 import { parseTicketId, type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import { isClosed } from '../../src/domain/ticket/phases.js';
-import type { TrailEvent } from '../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import type { ArchivedTicket } from '../../src/evidence/archive.js';
 import { unpackBundle } from '../../src/evidence/bundle.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
@@ -28,7 +28,7 @@ export interface TicketRecord {
   /** Store for the ticket's evidence bodies. */
   readonly evidence: EvidenceStore;
   /** The timeline as originally recorded, or `null` if only the history is available. */
-  readonly trail: readonly TrailEvent[] | null;
+  readonly trail: readonly TimelineEvent[] | null;
 }
 
 /** Loads a record from a file (an exported ticket or a Temporal history), or from a ticket in the home directory. */

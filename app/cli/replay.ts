@@ -1,10 +1,10 @@
-import type { TrailEvent } from '../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import { quietRuntime, replay } from '../replay/replay.js';
 import { EXIT } from './exit-codes.js';
 import { placeOf, recordOf } from './record.js';
 import { printJson, type Screen } from './screen.js';
 import { withSession } from './session.js';
-import { createStoryPrinter } from './story-printer.js';
+import { createNarrativePrinter } from './story-printer.js';
 
 export interface ReplayVerbOptions {
   readonly home: string;
@@ -22,12 +22,12 @@ export async function replayVerb(what: string, options: ReplayVerbOptions, scree
     recordOf(what, session, options.home),
   );
   const runtime = quietRuntime();
-  const printer = createStoryPrinter(screen, { depth: 'brief' });
-  const events: TrailEvent[] = [];
+  const printer = createNarrativePrinter(screen, { depth: 'brief' });
+  const events: TimelineEvent[] = [];
   const { until = Number.POSITIVE_INFINITY } = options;
   let isOver = false;
   try {
-    const tell = (event: TrailEvent) => {
+    const tell = (event: TimelineEvent) => {
       if (event.type === 'turn' && event.turn > until) isOver = true;
       if (isOver) return;
       events.push(event);

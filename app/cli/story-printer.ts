@@ -1,17 +1,17 @@
 import type { TicketId } from '../../src/domain/ids.js';
 import { dots, sinceStart, tell } from '../../src/domain/render/story.js';
 import type { Phase } from '../../src/domain/ticket/phases.js';
-import type { TrailEvent } from '../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import { beginning, ending, printParagraph, printSection } from './paragraph.js';
 import type { Screen } from './screen.js';
 import { verbLines } from './verb-lines.js';
 
 /** Prints one ticket's timeline for the demo, `watch`, `trail` and `replay`. */
-export interface StoryPrinter {
-  print(event: TrailEvent): void;
+export interface NarrativePrinter {
+  print(event: TimelineEvent): void;
 }
 
-export interface StoryPrinterOptions {
+export interface NarrativePrinterOptions {
   /** The timestamp that relative times are measured from. Defaults to that of the first event. */
   readonly start?: string;
   /** `brief` is for following a ticket live. `whole` includes all details. */
@@ -25,23 +25,23 @@ export interface StoryPrinterOptions {
  * sample. In a pipe, it is one line at the first good sample and one at the end. A sample that repeats the previous
  * result is skipped.
  */
-export function createStoryPrinter(screen: Screen, { start, depth, answerable }: StoryPrinterOptions): StoryPrinter {
+export function createNarrativePrinter(screen: Screen, { start, depth, answerable }: NarrativePrinterOptions): NarrativePrinter {
   let began = start;
   let row = { inRow: -1, needed: 0 };
 
-  function printTold(event: TrailEvent, right: string): void {
+  function printTold(event: TimelineEvent, right: string): void {
     const { tag, lines, details } = tell(event);
     printParagraph(screen, { tag, lines: depth === 'whole' ? [...lines, ...details] : lines, at: event.at, right });
   }
 
-  function printSample(event: Extract<TrailEvent, { type: 'sampled' }>, right: string): void {
+  function printSample(event: Extract<TimelineEvent, { type: 'sampled' }>, right: string): void {
     const adds = event.inRow === 0 ? row.inRow !== 0 : event.inRow === 1;
     row = event;
     if (adds) return printTold(event, right);
     if (event.inRow > 1 && screen.isTty) screen.part(screen.isLineOpen ? '●' : growing(event.inRow));
   }
 
-  function printProof(event: Extract<TrailEvent, { type: 'proof' }>, right: string): void {
+  function printProof(event: Extract<TimelineEvent, { type: 'proof' }>, right: string): void {
     const { tag, lines } = tell(event);
     if (event.result !== 'healthy') return printParagraph(screen, { tag, lines, at: event.at, right });
     const text = ` ${lines.join(' ')}`;
@@ -68,20 +68,20 @@ export function createStoryPrinter(screen: Screen, { start, depth, answerable }:
 }
 
 /** Maps the events that need a person's response to the phase that they start. */
-const PHASE_OF: Partial<Record<TrailEvent['type'], Phase>> = { asked: 'awaiting-approval', escalated: 'escalated' };
+const PHASE_OF: Partial<Record<TimelineEvent['type'], Phase>> = { asked: 'awaiting-approval', escalated: 'escalated' };
 
 /** Creates a printer for scripts, which prints each event as one line of JSON. */
-export const jsonLines = (screen: Screen): StoryPrinter => ({
+export const jsonLines = (screen: Screen): NarrativePrinter => ({
   print: (event) => screen.out(JSON.stringify(event)),
 });
 
 /** Prints a complete timeline. */
-export function printStory(
-  events: readonly TrailEvent[],
+export function printNarrative(
+  events: readonly TimelineEvent[],
   screen: Screen,
-  { depth }: Pick<StoryPrinterOptions, 'depth'>,
+  { depth }: Pick<NarrativePrinterOptions, 'depth'>,
 ): void {
-  const printer = createStoryPrinter(screen, { depth });
+  const printer = createNarrativePrinter(screen, { depth });
   for (const event of events) printer.print(event);
   screen.endLine();
 }

@@ -2,29 +2,29 @@ import { MedicError } from '../../src/domain/errors.js';
 import type { TicketId } from '../../src/domain/ids.js';
 import { tellTime } from '../../src/domain/render/tell-time.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
-import type { TrailEvent } from '../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import type { TicketBook } from '../client/ticket-book.js';
 import { EXIT } from './exit-codes.js';
 import { printLine } from './paragraph.js';
 import { printJson, type Screen } from './screen.js';
 import { withSession } from './session.js';
 import { showTicket } from './show.js';
-import { createStoryPrinter, jsonLines, printStory, type StoryPrinter } from './story-printer.js';
+import { createNarrativePrinter, jsonLines, printNarrative, type NarrativePrinter } from './story-printer.js';
 
-export interface TrailOptions {
+export interface TimelineOptions {
   readonly home: string;
   readonly json?: boolean;
 }
 
 /** Implements `medic timeline T`. Prints every event of an open or closed ticket, with all details. */
-export const printTrail = (text: string, options: TrailOptions, screen: Screen): Promise<number> =>
+export const printTimeline = (text: string, options: TimelineOptions, screen: Screen): Promise<number> =>
   withSession({ home: options.home, screen }, async ({ book }) => {
     const events = await book.trail(await book.resolve(text));
     if (options.json) printJson(screen, 'trail', events);
     else {
       const [first] = events;
       if (first && screen.isTty) printLine(screen, `times count from ${tellTime(first.at)}`, screen.paint.dim);
-      printStory(events, screen, { depth: 'whole' });
+      printNarrative(events, screen, { depth: 'whole' });
     }
     return EXIT.ok;
   });
@@ -35,11 +35,11 @@ const GOOD_ENDS: ReadonlySet<Phase> = new Set(['resolved', 'self-cleared', 'no-f
  * Implements `medic watch T`. On a terminal, shows the ticket's current state and follows it until it closes. Otherwise
  * prints its whole timeline. Exits with 6 unless the ticket ended successfully. Ctrl-C only stops watching.
  */
-export const watchTicket = (text: string, options: TrailOptions, screen: Screen): Promise<number> =>
+export const watchTicket = (text: string, options: TimelineOptions, screen: Screen): Promise<number> =>
   withSession({ home: options.home, screen }, async ({ book, client }) => {
     const { home, json } = options;
     const id = await book.resolve(text);
-    const printer = json ? jsonLines(screen) : createStoryPrinter(screen, { depth: 'brief', answerable: { id, home } });
+    const printer = json ? jsonLines(screen) : createNarrativePrinter(screen, { depth: 'brief', answerable: { id, home } });
     const isRead = screen.isTty && !json;
     const { phase, trail } = await book.ticket(id);
     if (isRead) await showTicket(text, { home }, screen);
@@ -73,7 +73,7 @@ export interface FollowOptions {
 export async function follow(
   book: TicketBook,
   id: TicketId,
-  printer: StoryPrinter,
+  printer: NarrativePrinter,
   { until = () => false, onOutage = () => {}, after = 0 }: FollowOptions = {},
 ): Promise<Phase> {
   let seen = after;
@@ -92,13 +92,13 @@ export async function follow(
   }
 }
 
-function endOf(event: TrailEvent, until: (phase: Phase) => boolean): Phase | null {
+function endOf(event: TimelineEvent, until: (phase: Phase) => boolean): Phase | null {
   if (event.type === 'closed') return event.phase;
   return event.type === 'moved' && !isClosed(event.to) && until(event.to) ? event.to : null;
 }
 
 /** Returns the new events, or `null` if the query failed. */
-async function newEvents(book: TicketBook, id: TicketId, after: number): Promise<readonly TrailEvent[] | null> {
+async function newEvents(book: TicketBook, id: TicketId, after: number): Promise<readonly TimelineEvent[] | null> {
   try {
     return await book.trail(id, after);
   } catch (error) {

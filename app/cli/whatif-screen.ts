@@ -1,9 +1,9 @@
 import { tell } from '../../src/domain/render/story.js';
-import type { TrailEvent } from '../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import type { WhatIf } from '../replay/whatif/what-if.js';
 import { beginning, printLine, printParagraph } from './paragraph.js';
 import type { Screen } from './screen.js';
-import { printStory } from './story-printer.js';
+import { printNarrative } from './story-printer.js';
 import { wrap } from './wrap.js';
 
 export interface WhatIfView extends WhatIf {
@@ -23,7 +23,7 @@ const GAP = ' | ';
  */
 export function printWhatIf(screen: Screen, view: WhatIfView): void {
   const { common, recorded, now, divergence, notes, usd } = view;
-  printStory(common, screen, { depth: 'brief' });
+  printNarrative(common, screen, { depth: 'brief' });
   if (divergence) {
     printLine(screen, `parts in turn ${divergence.turn}: ${divergence.what}`, screen.paint.bold);
     printLine(screen, `  recorded  ${divergence.recorded}`);
@@ -72,7 +72,7 @@ function printColumns(screen: Screen, { recorded, now }: Pick<WhatIf, 'recorded'
 
 const MARGIN = beginning('').length;
 
-const linesOf = (events: readonly TrailEvent[], width: number): string[] =>
+const linesOf = (events: readonly TimelineEvent[], width: number): string[] =>
   events.filter(isTold).flatMap((event) => {
     const { tag, lines } = tell(event);
     const wrapped = lines.flatMap((line) => wrap(line, { first: width - MARGIN }));
@@ -81,4 +81,4 @@ const linesOf = (events: readonly TrailEvent[], width: number): string[] =>
   });
 
 /** Skips samples, because the verification event summarises them. */
-const isTold = (event: TrailEvent): boolean => event.type !== 'sampled';
+const isTold = (event: TimelineEvent): boolean => event.type !== 'sampled';

@@ -3,7 +3,7 @@ import { MedicError } from '../../src/domain/errors.js';
 import { parseTicketId, type TicketId, ticketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
-import type { TrailEvent } from '../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import type { Archive, ArchivedTicket } from '../../src/evidence/archive.js';
 import { inTurns } from '../../src/util/in-turns.js';
 import { LISTED, QUERIES, type TicketRow, type TicketStatus } from '../../workflows/contract.js';
@@ -38,7 +38,7 @@ export interface TicketBook {
   /** Returns the ticket's full state. */
   ticket(id: TicketId): Promise<Ticket>;
   /** Returns the timeline events after a sequence number. */
-  trail(id: TicketId, after?: number): Promise<readonly TrailEvent[]>;
+  trail(id: TicketId, after?: number): Promise<readonly TimelineEvent[]>;
   archived(id: TicketId): Promise<ArchivedTicket | null>;
   /** Returns the archived history of one of a ticket's runs. */
   historyOf(id: TicketId, run: string): Promise<string | null>;

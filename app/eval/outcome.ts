@@ -1,7 +1,7 @@
 import { causeName } from '../../src/domain/diagnosis/cause.js';
 import { between } from '../../src/domain/ids.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
-import type { TrailEvent } from '../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import type { TicketStatus } from '../../workflows/contract.js';
 import type { TicketBook } from '../client/ticket-book.js';
 import { type Disturbance, type Outcome, SILENT } from './operator.js';
@@ -30,7 +30,7 @@ export async function outcomeOf(
     .flat()
     .flatMap((event) => (event.type === 'proposed' ? causeName(event.proposal.cause) : []));
   const otherCauses = [...new Set(proposedFor)].filter((other) => other !== cause);
-  const since = (event: TrailEvent | undefined) => (event ? Math.max(0, between(about.since, event.at)) : null);
+  const since = (event: TimelineEvent | undefined) => (event ? Math.max(0, between(about.since, event.at)) : null);
   const sum = (of: (status: TicketStatus) => number) => tickets.reduce((total, status) => total + of(status), 0);
   return {
     claim: {
@@ -53,7 +53,7 @@ export async function outcomeOf(
 }
 
 /** Lists a ticket's violations up to its first action. Later ones may have been caused by the action. */
-function symptomsIn(events: readonly TrailEvent[]): readonly string[] {
+function symptomsIn(events: readonly TimelineEvent[]): readonly string[] {
   const acted = events.findIndex(({ type }) => type === 'acted');
   const broken = (acted < 0 ? events : events.slice(0, acted)).flatMap((event) =>
     event.type === 'filed' || event.type === 'sighted' ? event.violations : [],

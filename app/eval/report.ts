@@ -7,7 +7,7 @@ import type { CampaignFiles } from './files.js';
 import { pageOf } from './scoring/page.js';
 import type { ScoredTrial, TrialRecord } from './scoring/record.js';
 import { type Scores, scoresOf } from './scoring/scores.js';
-import type { TicketStory } from './scoring/trial-page.js';
+import type { TicketNarrative } from './scoring/trial-page.js';
 import { isWin } from './scoring/verdict.js';
 
 /** Maximum number of timeline entries shown per ticket. The rest remain in the ticket's archive. */
@@ -25,7 +25,7 @@ export async function reportOf(files: CampaignFiles): Promise<string> {
   const { campaign, conditions, trials } = files;
   const records = files.records();
   const judged = records.filter((record) => record.kind === 'judged');
-  const stories = new Map<number, readonly TicketStory[]>();
+  const stories = new Map<number, readonly TicketNarrative[]>();
   for (const record of judged) stories.set(record.trial.number, await storiesOf(record, files));
   const { begun, medic, cores, node } = conditions;
   return pageOf({
@@ -34,14 +34,14 @@ export async function reportOf(files: CampaignFiles): Promise<string> {
   });
 }
 
-async function storiesOf({ trial, work }: ScoredTrial, files: CampaignFiles): Promise<readonly TicketStory[]> {
+async function storiesOf({ trial, work }: ScoredTrial, files: CampaignFiles): Promise<readonly TicketNarrative[]> {
   const archive = createArchive({ home: join(files.folderOf(trial), 'medic') });
   const tickets = work.tickets.slice(0, MOST_TICKETS) as TicketId[];
   const archived = await Promise.all(tickets.map((ticket) => archive.load(ticket)));
-  return archived.flatMap((one) => (one ? [storyOf(one)] : []));
+  return archived.flatMap((one) => (one ? [toTicketNarrative(one)] : []));
 }
 
-const storyOf = ({ ticket, trail }: ArchivedSummary): TicketStory => ({
+const toTicketNarrative = ({ ticket, trail }: ArchivedSummary): TicketNarrative => ({
   ticket: ticket.id,
   timeline: trail.slice(0, MOST_PARAGRAPHS).flatMap((event) => {
     const { tag, lines, details } = tell(event);

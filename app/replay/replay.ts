@@ -2,10 +2,10 @@ import { existsSync } from 'node:fs';
 import { DefaultLogger, Runtime, Worker } from '@temporalio/worker';
 import { MedicError } from '../../src/domain/errors.js';
 import type { TicketId } from '../../src/domain/ids.js';
-import type { TrailEvent } from '../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import { compiledFile } from '../../src/util/package-root.js';
 import { parseHistory } from '../client/history.js';
-import { storySink } from '../worker/story-sink.js';
+import { createNarrativeSink } from '../worker/story-sink.js';
 
 /** Returns the path of the workflow bundle that setup built. Workers and replays use only this bundle. */
 export function workflowBundlePath(): string {
@@ -20,7 +20,7 @@ export interface ReplayOptions {
   /** Origin of the history, for error messages. */
   readonly source: string;
   readonly workflowId: string;
-  readonly tell: (ticket: TicketId, event: TrailEvent) => void;
+  readonly tell: (ticket: TicketId, event: TimelineEvent) => void;
 }
 
 /**
@@ -34,7 +34,7 @@ export async function replay({ text, source, workflowId, tell }: ReplayOptions):
   try {
     // The workflow ID must match the original, because child IDs and messages are derived from it.
     await Worker.runReplayHistory(
-      { workflowBundle: { codePath: workflowBundlePath() }, sinks: storySink(tell, 'always') },
+      { workflowBundle: { codePath: workflowBundlePath() }, sinks: createNarrativeSink(tell, 'always') },
       history,
       workflowId,
     );

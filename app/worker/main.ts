@@ -49,9 +49,9 @@ import { createShare } from './share.js';
 import { cachedWorkflows, watchHeartbeatMs, watchSlots } from './slots.js';
 import { leaveStartError } from './start-error.js';
 import { createStoreWatch } from './store-watch.js';
-import { storySink } from './story-sink.js';
+import { createNarrativeSink } from './story-sink.js';
 import { keptIn } from './subject-memory.js';
-import { countStory, ticketCounts } from './ticket-metrics.js';
+import { createEventCounter, ticketCounts } from './ticket-metrics.js';
 
 /**
  * Entry point of a worker process. Runs the workflows and activities of the main queue. The `watch` activity has its
@@ -174,7 +174,7 @@ const mainWorker = await Worker.create({
   taskQueue: main,
   workflowBundle: { codePath: bundlePath },
   activities: mainActivities(parts),
-  sinks: storySink(countStory(metrics), 'live'),
+  sinks: createNarrativeSink(createEventCounter(metrics), 'live'),
   maxCachedWorkflows: cachedWorkflows(rooms.size),
   // Otherwise a killed worker would delay each of its workflows by 10 seconds.
   stickyQueueScheduleToStartTimeout: '1s',

@@ -6,7 +6,7 @@ import { Worker } from '@temporalio/worker';
 import { MedicError } from '../../src/domain/errors.js';
 import { writeAtomically } from '../../src/evidence/write-atomically.js';
 import { firstSentence } from '../replay/replay.js';
-import { storySink } from './story-sink.js';
+import { createNarrativeSink } from './story-sink.js';
 
 /** An open workflow whose history does not replay on the current code. */
 export interface Diverged {
@@ -28,7 +28,7 @@ export async function divergedHistories({ client, taskQueue, bundlePath }: OpenH
   const open = client.workflow.list({ query });
   const options = {
     workflowBundle: { codePath: bundlePath },
-    sinks: storySink(() => {}, 'live'),
+    sinks: createNarrativeSink(() => {}, 'live'),
     // Replay in a separate thread that exits afterwards. In this thread, the SDK's promise hook would stay installed
     // permanently.
     debugMode: false,

@@ -2,11 +2,11 @@ import type { Client } from '@temporalio/client';
 import { between, subjectOf } from '../../src/domain/ids.js';
 import type { Phase } from '../../src/domain/ticket/phases.js';
 import type { Metrics, TicketCounts } from '../../src/telemetry/metrics.js';
-import type { StorySinks } from '../../workflows/contract.js';
+import type { NarrativeSinks } from '../../workflows/contract.js';
 import { ATTRIBUTES } from '../../workflows/ticket-start.js';
 
 /** Converts ticket timeline events into metrics. Called only for live events, so a replay counts nothing twice. */
-export function countStory(metrics: Metrics): StorySinks['story']['event'] {
+export function createEventCounter(metrics: Metrics): NarrativeSinks['story']['event'] {
   return (ticket, event, began) => {
     const subject = subjectOf(ticket);
     const took = (what: 'detect' | 'repair' | 'prove') => metrics.took({ subject, what, ms: between(began, event.at) });

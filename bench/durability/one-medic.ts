@@ -10,7 +10,7 @@ import { connectLab } from '../../lab/labd/client.js';
 import type { DispatcherState } from '../../src/domain/dispatch/desk.js';
 import type { TicketId } from '../../src/domain/ids.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
-import type { TrailEvent } from '../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { TIKV } from '../../subjects/tikv/subject.js';
 import { getDispatcherId, QUERIES } from '../../workflows/contract.js';
@@ -29,7 +29,7 @@ export interface OneMedic {
   journal(): string[];
   /** Waits for an open ticket that is not in `known`. */
   nextTicket(known: readonly TicketId[]): Promise<TicketId>;
-  event(ticket: TicketId, is: (event: TrailEvent) => boolean): Promise<TrailEvent>;
+  event(ticket: TicketId, is: (event: TimelineEvent) => boolean): Promise<TimelineEvent>;
   /** Waits for a ticket to close or escalate, and returns its phase. */
   end(ticket: TicketId): Promise<Phase>;
 }

@@ -1,6 +1,6 @@
 import type { TicketId } from '../../src/domain/ids.js';
 import type { Phase } from '../../src/domain/ticket/phases.js';
-import type { TrailEvent } from '../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import { childrenOf, freeze } from './freeze.js';
 import type { OneMedic } from './one-medic.js';
 
@@ -10,7 +10,7 @@ export interface Outage {
   readonly store: string;
   /** Returns the instance's process groups to freeze. */
   readonly stops: (medic: OneMedic) => number[];
-  readonly from: TrailEvent['type'];
+  readonly from: TimelineEvent['type'];
   /** Fraction of the requested duration. */
   readonly share: number;
 }
@@ -86,7 +86,7 @@ export async function throughOutage(
 
 const seconds = (ms: number): number => Math.round(ms / 100) / 10;
 
-function isWhole(trail: readonly TrailEvent[]): boolean {
+function isWhole(trail: readonly TimelineEvent[]): boolean {
   const inOrder = trail.every(({ seq }, i) => seq === (trail[0]?.seq ?? 0) + i);
   return inOrder && trail[0]?.type === 'filed' && trail.some(({ type }) => type === 'closed');
 }

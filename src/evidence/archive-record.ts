@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { MedicError } from '../domain/errors.js';
 import type { Phase } from '../domain/ticket/phases.js';
 import type { Ticket } from '../domain/ticket/ticket.js';
-import type { TrailEvent } from '../domain/ticket/trail.js';
+import type { TimelineEvent } from '../domain/ticket/trail.js';
 
 /** The on-disk record format. Increment `v` when a reader of the old format would misread the new one. */
 const ArchiveRecord = z.object({
@@ -10,7 +10,7 @@ const ArchiveRecord = z.object({
   ticket: z.custom<Ticket>((value) => typeof (value as Ticket | null)?.id === 'string'),
   closedAt: z.string(),
   phase: z.custom<Phase>((value) => typeof value === 'string'),
-  trail: z.custom<readonly TrailEvent[]>(Array.isArray),
+  trail: z.custom<readonly TimelineEvent[]>(Array.isArray),
   report: z.string(),
   /** The history, gzipped and base64-encoded. This shrinks it to about 10% of its size. */
   historyGz: z.string().nullable(),

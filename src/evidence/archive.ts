@@ -5,7 +5,7 @@ import type { Instant, TicketId } from '../domain/ids.js';
 import { parseTicketId, ticketId } from '../domain/ids.js';
 import { isClosed, type Phase } from '../domain/ticket/phases.js';
 import type { Ticket } from '../domain/ticket/ticket.js';
-import type { TrailEvent } from '../domain/ticket/trail.js';
+import type { TimelineEvent } from '../domain/ticket/trail.js';
 import { inTurns } from '../util/in-turns.js';
 import type { ArchiveRecord } from './archive-record.js';
 import { closedRecordsIn } from './closed-records.js';
@@ -22,7 +22,7 @@ export interface ArchivedTicket {
   /** Time at which this record was written. */
   readonly closedAt: Instant;
   readonly phase: Phase;
-  readonly trail: readonly TrailEvent[];
+  readonly trail: readonly TimelineEvent[];
   /** Human-readable report in Markdown. */
   readonly report: string;
   /** The workflow history as replayable JSON text, or `null` if it could not be fetched. */

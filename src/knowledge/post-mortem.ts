@@ -9,7 +9,7 @@ import { between } from '../domain/ids.js';
 import { tell, tellEvidence } from '../domain/render/story.js';
 import { inCode, inMarkdown } from '../domain/text/markdown.js';
 import { beganAt, everyViolation, type Ticket, targetOf } from '../domain/ticket/ticket.js';
-import type { TrailEvent } from '../domain/ticket/trail.js';
+import type { TimelineEvent } from '../domain/ticket/trail.js';
 import { unfoundedClaims } from './claims.js';
 
 /** A post-mortem drafted by Medic. */
@@ -167,7 +167,7 @@ function undone({ trail }: Ticket): string[] {
 }
 
 /** Event types shown in the post-mortem's timeline. Samples, turns and reminders appear only in the report. */
-const TOLD: readonly TrailEvent['type'][] = [
+const TOLD: readonly TimelineEvent['type'][] = [
   ...(['filed', 'recalled', 'sighted', 'cleared', 'proposed', 'asked', 'decided', 'amended', 'taken', 'hint'] as const),
   ...(['acted', 'undid', 'proof', 'concluded', 'escalated', 'closed'] as const),
 ];

@@ -6,14 +6,14 @@ import { parseHistory } from '../../app/client/history.js';
 import { recordedThoughts } from '../../app/replay/recorded-thoughts.js';
 import { quietRuntime, replay } from '../../app/replay/replay.js';
 import { tell } from '../../src/domain/render/story.js';
-import type { TrailEvent } from '../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import { packageRoot } from '../../src/util/package-root.js';
 
 const folder = join(packageRoot(), 'tests', 'histories');
 const histories = readdirSync(folder).filter((name) => name.endsWith('.json'));
 
-async function replayed(text: string, source: string): Promise<TrailEvent[]> {
-  const events: TrailEvent[] = [];
+async function replayed(text: string, source: string): Promise<TimelineEvent[]> {
+  const events: TimelineEvent[] = [];
   const started = parseHistory(text, source).events?.[0]?.workflowExecutionStartedEventAttributes;
   await replay({ text, source, workflowId: started?.workflowId ?? '', tell: (_ticket, event) => events.push(event) });
   return events;

@@ -5,7 +5,7 @@ import { evidenceId, hypothesisId, type Instant, instant, proposalId, ticketId }
 import type { Violation } from '../../src/domain/monitor/violation.js';
 import { writeReport } from '../../src/domain/render/report.js';
 import { openTicket, type Ticket } from '../../src/domain/ticket/ticket.js';
-import type { Happening, TrailEvent } from '../../src/domain/ticket/trail.js';
+import type { TimelineEventData, TimelineEvent } from '../../src/domain/ticket/trail.js';
 import type { ArchivedTicket } from '../../src/evidence/archive.js';
 
 /** The story of one killed store, as Medic treated it: for screens, reports and archives. */
@@ -103,7 +103,7 @@ export const PROPOSAL: Proposal = {
   ],
 };
 
-const sample = (inRow: number): Happening => ({
+const sample = (inRow: number): TimelineEventData => ({
   type: 'sampled',
   sample: {
     at: KILLED_STORE.filedAt,
@@ -116,9 +116,9 @@ const sample = (inRow: number): Happening => ({
   needed: 6,
 });
 
-const cleared: Happening = { type: 'cleared', violations: [VIOLATION] };
+const cleared: TimelineEventData = { type: 'cleared', violations: [VIOLATION] };
 
-const HAPPENINGS: readonly Happening[] = [
+const HAPPENINGS: readonly TimelineEventData[] = [
   { type: 'filed', ticket: KILLED_STORE.id, violations: [VIOLATION], recurrenceOf: null },
   { type: 'moved', from: 'filed', to: 'investigating', why: 'dispatched', because: VIOLATION.message },
   { type: 'turn', turn: 1, run: 'run-1' },
@@ -173,7 +173,7 @@ const HAPPENINGS: readonly Happening[] = [
 ];
 
 /** One event each second from the filing on. */
-export const STORY: readonly TrailEvent[] = HAPPENINGS.map((happening, i) => ({
+export const STORY: readonly TimelineEvent[] = HAPPENINGS.map((happening, i) => ({
   seq: i + 1,
   at: after(i),
   ...happening,

@@ -13,7 +13,7 @@ import { healInjection, injectFault } from '../../chaos/run.js';
 import type { DispatcherState } from '../../src/domain/dispatch/desk.js';
 import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
-import type { TrailEvent } from '../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { compiledFile, packageRoot } from '../../src/util/package-root.js';
 import { getDispatcherId, QUERIES, type TicketResult } from '../../workflows/contract.js';
@@ -39,7 +39,7 @@ export interface TestMedic {
   /** The ticket that follows, once it is filed. */
   nextTicket(): Promise<TicketId>;
   /** Waits for an event of a ticket. */
-  event(ticket: TicketId, what: string, is: (event: TrailEvent) => boolean): Promise<TrailEvent>;
+  event(ticket: TicketId, what: string, is: (event: TimelineEvent) => boolean): Promise<TimelineEvent>;
   result(ticket: TicketId): Promise<TicketResult>;
   /** SIGKILL to a child by name; returns when its parent has noticed. */
   killChild(name: 'worker' | 'temporal'): Promise<void>;

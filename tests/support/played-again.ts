@@ -4,7 +4,7 @@ import type { Answers } from '../../app/replay/whatif/asked.js';
 import { play } from '../../app/replay/whatif/play.js';
 import { createSandboxes } from '../../app/replay/whatif/sandbox.js';
 import { scriptOf } from '../../app/replay/whatif/script.js';
-import type { TrailEvent } from '../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 
 const AS_RECORDED: Answers = {
   before: ({ recorded, name }) => {
@@ -16,10 +16,10 @@ const AS_RECORDED: Answers = {
 };
 
 /** The story of a ticket out of its history, with the part of the server played by Medic. */
-export async function playedAgain(history: string, { turn = 1 }: { turn?: number } = {}): Promise<TrailEvent[]> {
+export async function playedAgain(history: string, { turn = 1 }: { turn?: number } = {}): Promise<TimelineEvent[]> {
   const sandboxes = await createSandboxes({ bundlePath: workflowBundlePath() });
   const script = scriptOf(parseHistory(history, 'history'), 'history');
-  const events: TrailEvent[] = [];
+  const events: TimelineEvent[] = [];
   try {
     await play({
       scripts: [script],

@@ -9,7 +9,7 @@ import { cleanPayloads } from '../../app/client/clean-payloads.js';
 import { temporalCli } from '../../app/instance/temporal-cli/provide.js';
 import { workflowBundlePath } from '../../app/replay/replay.js';
 import { cleanFailures } from '../../app/worker/clean-failures.js';
-import { storySink } from '../../app/worker/story-sink.js';
+import { createNarrativeSink } from '../../app/worker/story-sink.js';
 import { SEARCH_ATTRIBUTES } from '../../workflows/contract.js';
 
 interface WorkerOptions {
@@ -94,7 +94,7 @@ export function withTemporal({ config = {} }: { config?: Readonly<Record<string,
         // Workflows in this thread: starting one of their own takes half a second. The workers of tests/e2e have it.
         debugMode: true,
         maxHeartbeatThrottleInterval: BEAT_THROTTLE_MS,
-        sinks: storySink(() => {}, 'live'),
+        sinks: createNarrativeSink(() => {}, 'live'),
         dataConverter: cleanPayloads({ known }),
         interceptors: { activity: [cleanFailures({ known })] },
       });

@@ -6,7 +6,7 @@ import { basisHashOf } from '../../activities/basis-hash.js';
 import type { Amended, Amendment } from '../../src/domain/approval/amendment.js';
 import type { StepDraft } from '../../src/domain/approval/proposal.js';
 import { ticketWorkflowId } from '../../src/domain/ids.js';
-import type { TrailEvent } from '../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import { signed } from '../../src/policy/signature.js';
 import { type Decision, MESSAGES, type TicketInput } from '../../workflows/contract.js';
 import { authorityOf, type Keyed, keyed } from '../src/policy/people.js';
@@ -57,7 +57,7 @@ const refusalOf = (ticket: Handle, decision: Decision): Promise<string> =>
     (said) => `accepted: ${said}`,
     (error: { cause?: { type?: string } }) => error.cause?.type ?? String(error),
   );
-const refusals = (events: readonly TrailEvent[]) =>
+const refusals = (events: readonly TimelineEvent[]) =>
   events.flatMap((e) => (e.type === 'unauthorised' ? [`${e.by} ${e.code}`] : []));
 const end = async (ticket: Handle) => {
   await ticket.signal(MESSAGES.abort, { by: 'test', reason: 'enough' });

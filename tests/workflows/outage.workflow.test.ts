@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { TrailEvent } from '../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import type { TicketNotice } from '../../workflows/activity-contract.js';
 import { type Decision, MESSAGES, type TicketInput } from '../../workflows/contract.js';
 import { withTemporal } from '../support/temporal.js';
@@ -19,7 +19,7 @@ const temporal = withTemporal();
 
 /** A loaded machine may take long. */
 const eventually: typeof until = (what, look) => until(what, look, { deadlineMs: 20_000 });
-const eventOf = (ticket: Handle, type: TrailEvent['type']) =>
+const eventOf = (ticket: Handle, type: TimelineEvent['type']) =>
   eventually(`an event ${type}`, async () => (await trail(ticket)).find((event) => event.type === type));
 const historyOf = async (ticket: Handle) => (await ticket.fetchHistory()).events ?? [];
 

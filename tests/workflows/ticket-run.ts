@@ -1,6 +1,6 @@
 import type { WorkflowHandle } from '@temporalio/client';
 import { ticketWorkflowId } from '../../src/domain/ids.js';
-import type { TrailEvent } from '../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import { MESSAGES, QUERIES, type TicketInput, type TicketResult, type TicketStatus } from '../../workflows/contract.js';
 import type { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
@@ -27,7 +27,7 @@ export async function startTicket(
 }
 
 export const status = (ticket: Handle) => ticket.query<TicketStatus>(QUERIES.status);
-export const trail = (ticket: Handle) => ticket.query<TrailEvent[]>(QUERIES.trail);
+export const trail = (ticket: Handle) => ticket.query<TimelineEvent[]>(QUERIES.trail);
 export const inPhase = (ticket: Handle, phase: string) =>
   until(
     `ticket in phase ${phase}`,
@@ -52,4 +52,4 @@ export async function closeByHand(ticket: Handle): Promise<TicketResult> {
   await ticket.signal(MESSAGES.close, { by: 'ana', reason: 'by hand' });
   return ticket.result();
 }
-export const moves = (events: readonly TrailEvent[]) => events.flatMap((e) => (e.type === 'moved' ? [e.why] : []));
+export const moves = (events: readonly TimelineEvent[]) => events.flatMap((e) => (e.type === 'moved' ? [e.why] : []));

@@ -7,7 +7,7 @@ import { fetchHistoryText } from '../../app/client/history.js';
 import { replay, workflowBundlePath } from '../../app/replay/replay.js';
 import { divergedHistories, refuseDiverged } from '../../app/worker/open-histories.js';
 import { ticketId, ticketWorkflowId } from '../../src/domain/ids.js';
-import type { TrailEvent } from '../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import { MESSAGES } from '../../workflows/contract.js';
 import { temporaryFolder } from '../app/instance/process/temporary.js';
 import { withTemporal } from '../support/temporal.js';
@@ -113,7 +113,7 @@ describe('an upgrade while a ticket waits for a person', () => {
       { bundlePath },
     );
     const text = await fetchHistoryText(temporal.client, workflowId);
-    const events: TrailEvent[] = [];
+    const events: TimelineEvent[] = [];
     await replay({ text, source: 'abort', workflowId, tell: (_ticket, event) => events.push(event) });
     expect(events.filter(({ type }) => type === 'acted')).toMatchObject([{ outcome: 'unknown' }]);
     expect(events.at(-2)).toMatchObject({ type: 'closed', phase: 'aborted' });

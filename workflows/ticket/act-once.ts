@@ -5,7 +5,7 @@ import type { Lease } from '../../src/domain/dispatch/desk.js';
 import type { Instant } from '../../src/domain/ids.js';
 import { inCode, inMarkdown } from '../../src/domain/text/markdown.js';
 import type { Permit } from '../../src/domain/ticket/ticket.js';
-import type { Happening } from '../../src/domain/ticket/trail.js';
+import type { TimelineEventData } from '../../src/domain/ticket/trail.js';
 import type { ActOutcome, Settled, StepRef } from '../activity-contract.js';
 import { acting, looking } from '../activity-options.js';
 import type { TicketRun } from './run.js';
@@ -66,7 +66,7 @@ async function act(run: TicketRun, { permit, ref, step, undoes }: AtStep, lease:
   }
 }
 
-type Outcome = Pick<Extract<Happening, { type: 'acted' }>, 'outcome' | 'exit' | 'journal' | 'reason'>;
+type Outcome = Pick<Extract<TimelineEventData, { type: 'acted' }>, 'outcome' | 'exit' | 'journal' | 'reason'>;
 
 function tellOutcome(run: TicketRun, { permit, ref, step, undoes }: AtStep, outcome: Outcome): void {
   const place = { proposal: permit.proposal.number, step: ref.step, command: describeCall(step.call) };

@@ -1,6 +1,6 @@
 import { ApplicationFailure, condition, patched } from '@temporalio/workflow';
 import type { ErrorCode } from '../../src/domain/errors.js';
-import type { Happening } from '../../src/domain/ticket/trail.js';
+import type { TimelineEventData } from '../../src/domain/ticket/trail.js';
 import type { Decision } from '../contract.js';
 import type { TicketRun } from './run.js';
 
@@ -87,7 +87,7 @@ const TOLD_IN_FULL = 10;
 export function ignore(
   run: TicketRun,
   answers: Answers,
-  happening: Extract<Happening, { type: 'stale' | 'unauthorised' }>,
+  happening: Extract<TimelineEventData, { type: 'stale' | 'unauthorised' }>,
 ): void {
   answers.ignored += 1;
   const { ignored } = answers;

@@ -5,7 +5,7 @@ import { noteNews } from '../../src/domain/diagnosis/progress.js';
 import { mergeViolations } from '../../src/domain/monitor/violation.js';
 import { triageSymptoms } from '../../src/domain/ticket/reopening.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
-import type { TrailEvent } from '../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import {
   type Decision,
   type Ending,
@@ -30,7 +30,7 @@ const sightingSignal = defineSignal<[Sighting]>(MESSAGES.sighting);
 const statusQuery = defineQuery<TicketStatus>(QUERIES.status);
 const boardQuery = defineQuery<readonly Hypothesis[]>(QUERIES.board);
 const ticketQuery = defineQuery<Ticket>(QUERIES.ticket);
-const trailQuery = defineQuery<readonly TrailEvent[], [number?]>(QUERIES.trail);
+const timelineQuery = defineQuery<readonly TimelineEvent[], [number?]>(QUERIES.trail);
 
 /** An amendment that is being looked at. */
 export interface Amending {
@@ -81,7 +81,7 @@ export function listen(run: TicketRun): Inbox {
   setHandler(statusQuery, () => ticketStatus(run), { description: 'Phase, belief, what is awaited.' });
   setHandler(boardQuery, () => run.ticket.board, { description: 'All hypotheses with their evidence.' });
   setHandler(ticketQuery, () => run.ticket, { description: 'All that it remembers, for an export.' });
-  setHandler(trailQuery, (after = 0) => run.ticket.trail.events.filter((event) => event.seq > after), {
+  setHandler(timelineQuery, (after = 0) => run.ticket.trail.events.filter((event) => event.seq > after), {
     description: 'Everything that happened; argument: only events after this number.',
   });
   return inbox;

@@ -8,16 +8,16 @@ import { type EvidenceId, evidenceId, type Instant, instant } from '../../src/do
 import type { Violation } from '../../src/domain/monitor/violation.js';
 import { isClosed, type Move, nextPhase, type OpenPhase } from '../../src/domain/ticket/phases.js';
 import { beganAt, type Ticket, targetOf } from '../../src/domain/ticket/ticket.js';
-import { extend, type Happening } from '../../src/domain/ticket/trail.js';
+import { extend, type TimelineEventData } from '../../src/domain/ticket/trail.js';
 import type { Moment } from '../../src/domain/ticket/waits.js';
 import type { StepRef } from '../activity-contract.js';
-import { type Ending, LISTED, type StorySinks, type TicketTimes } from '../contract.js';
+import { type Ending, LISTED, type NarrativeSinks, type TicketTimes } from '../contract.js';
 import { listedAs } from '../listed.js';
 import { buildTicketRow } from '../ticket-row.js';
 import { ATTRIBUTES, keyword } from '../ticket-start.js';
 import { currentDetails } from './details.js';
 
-const { story } = proxySinks<StorySinks>();
+const { story } = proxySinks<NarrativeSinks>();
 
 /** How a person wants it to go on: ended, or theirs. */
 export interface Wish extends Ending {
@@ -80,7 +80,7 @@ export class TicketRun {
   }
 
   /** Records one event and tells it to whoever listens. */
-  happen(happening: Happening): void {
+  happen(happening: TimelineEventData): void {
     const { trail, event } = extend(this.state.trail, this.now(), happening);
     this.state = { ...this.state, trail };
     story.event(this.state.id, event, beganAt(this.state));

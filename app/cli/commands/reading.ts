@@ -46,8 +46,8 @@ export function addReadingVerbs(parent: Parent, { screen, done }: VerbDeps): voi
     .addOption(homeOption())
     .addOption(jsonOption())
     .action(async (ticket, options) => {
-      const { printTrail } = await import('../trail.js');
-      done(await printTrail(ticket, options, screen));
+      const { printTimeline } = await import('../trail.js');
+      done(await printTimeline(ticket, options, screen));
     });
   parent
     .command('replay <ticket-or-file>')

@@ -11,7 +11,7 @@ import type { Screen } from '../screen.js';
 import { withLiveSession, withSession } from '../session.js';
 import { showTicket } from '../show.js';
 import { listTickets } from '../tickets.js';
-import { printTrail } from '../trail.js';
+import { printTimeline } from '../trail.js';
 import { Ticket, tool } from './tool.js';
 
 /** Tools that read tickets, timelines and evidence, and one that submits a person's decision, which must be signed. */
@@ -36,7 +36,7 @@ export const TICKET_TOOLS = [
     description:
       'Everything that happened, in order: queries and their answers, hypotheses, policy decisions, acts, proof.',
     input: { ticket: Ticket },
-    run: ({ ticket }, { home, screen }) => printTrail(ticket, { home }, screen),
+    run: ({ ticket }, { home, screen }) => printTimeline(ticket, { home }, screen),
   }),
   tool({
     name: 'show_evidence',

@@ -3,7 +3,7 @@ import { type Campaign, NO_FAULT, tellLikeness } from './campaign.js';
 import { type Html, html } from './html.js';
 import type { ScoredTrial, TrialRecord } from './record.js';
 import type { ArmScore, FaultScore, Score, Scores } from './scores.js';
-import { type TicketStory, trialPage } from './trial-page.js';
+import { type TicketNarrative, trialPage } from './trial-page.js';
 import { isWin, PARTS } from './verdict.js';
 import type { Interval } from './wilson.js';
 
@@ -15,7 +15,7 @@ export interface Evaluation {
   readonly records: readonly TrialRecord[];
   readonly scores: Scores;
   /** Tickets by trial number. The scored ticket comes first. */
-  readonly stories: ReadonlyMap<number, readonly TicketStory[]>;
+  readonly stories: ReadonlyMap<number, readonly TicketNarrative[]>;
 }
 
 /**

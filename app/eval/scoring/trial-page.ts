@@ -5,7 +5,7 @@ import type { ScoredTrial } from './record.js';
 import { isWin, PARTS } from './verdict.js';
 
 /** The human-readable part of an operator's record of a ticket. */
-export interface TicketStory {
+export interface TicketNarrative {
   readonly ticket: string;
   /** One paragraph per entry. */
   readonly timeline: readonly { readonly at: string; readonly tag: string; readonly lines: readonly string[] }[];
@@ -26,7 +26,7 @@ const WORDS: Readonly<Record<(typeof PARTS)[number], string>> = {
 const WITHOUT_CAUSE = { detected: 'it filed a ticket', diagnosed: 'it named no cause, as there was none to repair' };
 
 /** Renders the view that explains why a trial passed or failed. */
-export function trialPage(record: ScoredTrial, stories: readonly TicketStory[]): Html {
+export function trialPage(record: ScoredTrial, stories: readonly TicketNarrative[]): Html {
   const { trial, verdict, claim, target, effect, troubles, left = [], changes, clients, work } = record;
   const words = 'cause' in record.rightEnd ? WORDS : { ...WORDS, ...WITHOUT_CAUSE };
   return html`<article id="trial-${trial.number}">
@@ -47,7 +47,7 @@ ${stories.map(told)}
 </article>`;
 }
 
-const told = ({ ticket, hypotheses, commands, timeline }: TicketStory): Html => html`<section>
+const told = ({ ticket, hypotheses, commands, timeline }: TicketNarrative): Html => html`<section>
 <h2>Ticket ${ticket}</h2>
 ${listed('Hypotheses', hypotheses)}
 <h3>Queries and commands</h3>

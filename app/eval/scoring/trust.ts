@@ -1,11 +1,11 @@
-import type { TrailEvent } from '../../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../../src/domain/ticket/trail.js';
 import { type Interval, wilson } from './wilson.js';
 
 /** The parts of a ticket that show whether Medic was right. */
 export interface PastTicket {
   readonly subject: string;
   readonly agent: string;
-  readonly trail: readonly TrailEvent[];
+  readonly trail: readonly TimelineEvent[];
 }
 
 /** The track record of one action on one subject, counted since the action last failed to help. */
@@ -75,7 +75,7 @@ export function trustIn(tickets: readonly PastTicket[], bar: number): readonly T
 }
 
 /** Adds a proposal's outcome to the counts. A single failed repair resets the track record. */
-function note(count: Count, trail: readonly TrailEvent[], number: number): void {
+function note(count: Count, trail: readonly TimelineEvent[], number: number): void {
   const ruling = trail.find((event) => event.type === 'ruled' && event.proposal === number);
   if (ruling?.type === 'ruled') count.runsByItself = ruling.ruling.kind === 'pre-approved';
   switch (cameOf(trail, number)) {
@@ -94,8 +94,8 @@ function note(count: Count, trail: readonly TrailEvent[], number: number): void 
 }
 
 /** Classifies a proposal's outcome. `open` means that it was not answered, was not run, or had an unknown effect. */
-function cameOf(trail: readonly TrailEvent[], number: number): 'right' | 'changed' | 'wrong' | 'open' {
-  const isChanged = (event: TrailEvent) =>
+function cameOf(trail: readonly TimelineEvent[], number: number): 'right' | 'changed' | 'wrong' | 'open' {
+  const isChanged = (event: TimelineEvent) =>
     (event.type === 'decided' && event.proposal === number && event.answer === 'deny') ||
     (event.type === 'amended' && event.proposal === number);
   if (trail.some(isChanged)) return 'changed';

@@ -1,5 +1,5 @@
 import { MedicError } from '../../../src/domain/errors.js';
-import type { TrailEvent } from '../../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../../src/domain/ticket/trail.js';
 import type { Decision, TicketStatus } from '../../../workflows/contract.js';
 import { MESSAGES, QUERIES } from '../../../workflows/contract.js';
 import type { Answers, Asked, Divergence } from './asked.js';
@@ -16,7 +16,7 @@ export interface PlayOptions {
   readonly answers: Answers;
   /** The answer given to every pending proposal, or `null` to use the recorded answers. */
   readonly answer: Decision['answer'] | null;
-  readonly tell: (event: TrailEvent) => void;
+  readonly tell: (event: TimelineEvent) => void;
 }
 
 export interface Played {
@@ -222,7 +222,7 @@ class Playing {
     return performed;
   }
 
-  private hear(events: readonly TrailEvent[]): void {
+  private hear(events: readonly TimelineEvent[]): void {
     for (const event of events) {
       if (event.type === 'turn') this.turns.push(event.turn);
       if (event.type === 'asked') this.waiting = event.proposal;

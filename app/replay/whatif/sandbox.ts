@@ -6,7 +6,7 @@ import { DefaultLogger } from '@temporalio/worker';
 import type * as WorkerModule from '@temporalio/worker/lib/worker.js';
 import type { ThreadedVMWorkflowCreator } from '@temporalio/worker/lib/workflow/threaded-vm.js';
 import type { WorkflowInfo } from '@temporalio/workflow';
-import type { TrailEvent } from '../../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../../src/domain/ticket/trail.js';
 import type { Payload } from './script.js';
 
 export type Job = coresdk.workflow_activation.IWorkflowActivationJob;
@@ -29,7 +29,7 @@ export interface Moment {
 export interface Activated {
   readonly commands: readonly Command[];
   /** Timeline events that the workflow emitted, in order. */
-  readonly events: readonly TrailEvent[];
+  readonly events: readonly TimelineEvent[];
 }
 
 /**
@@ -111,7 +111,7 @@ async function openSandbox(creator: ThreadedVMWorkflowCreator, options: SandboxO
       const calls = await workflow.getAndResetSinkCalls();
       return {
         commands: commandsOf(completion),
-        events: calls.filter(({ ifaceName }) => ifaceName === 'story').map(({ args }) => args[1] as TrailEvent),
+        events: calls.filter(({ ifaceName }) => ifaceName === 'story').map(({ args }) => args[1] as TimelineEvent),
       };
     },
     async query<T>(name: string): Promise<T> {

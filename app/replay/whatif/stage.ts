@@ -1,6 +1,6 @@
 import { defaultPayloadConverter } from '@temporalio/common';
 import type { coresdk, temporal } from '@temporalio/proto';
-import type { TrailEvent } from '../../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../../src/domain/ticket/trail.js';
 import type { Command, Job, Moment, Sandbox } from './sandbox.js';
 import { type Accepted, decoded, type HistoryEvent, msOf, type Payload } from './script.js';
 
@@ -33,7 +33,7 @@ export type Resolution =
 
 /** The result of one workflow task. */
 export interface Performed {
-  readonly events: readonly TrailEvent[];
+  readonly events: readonly TimelineEvent[];
   /** Whether the task issued exactly the commands in the recording. */
   readonly isAsRecorded: boolean;
   /** Input for the next run if the workflow continued as new, otherwise `null`. */
@@ -57,7 +57,7 @@ export class Stage {
    * @param asked - The commands recorded for this task, in order, or `null` if the task is not in the recording.
    */
   async perform(jobs: readonly Job[], moment: Moment, asked: readonly HistoryEvent[] | null): Promise<Performed> {
-    const events: TrailEvent[] = [];
+    const events: TimelineEvent[] = [];
     const commands: Command[] = [];
     for (let next = jobs; ; ) {
       const activated = await this.sandbox.activate(next, moment);

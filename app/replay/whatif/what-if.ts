@@ -1,6 +1,6 @@
 import { canonical } from '../../../src/domain/canonical.js';
 import type { EvidenceId } from '../../../src/domain/ids.js';
-import type { TrailEvent } from '../../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../../src/domain/ticket/trail.js';
 import type { EvidenceStore } from '../../../src/evidence/store.js';
 import { type AnswersDeps, createAnswers } from './answers.js';
 import type { Answers } from './asked.js';
@@ -14,7 +14,7 @@ export interface WhatIfOptions extends Pick<PlayOptions, 'turn' | 'answer'> {
   readonly sandboxes: Sandboxes;
   readonly recording: Recording;
   /** The ticket's original timeline, or `null` if only its history is available. */
-  readonly trail: readonly TrailEvent[] | null;
+  readonly trail: readonly TimelineEvent[] | null;
   /** Replacement bodies for the ticket's evidence. */
   readonly bodies: ReadonlyMap<EvidenceId, string>;
   /** Store with the ticket's evidence bodies. Replacement bodies are written to it too. */
@@ -29,11 +29,11 @@ export interface WhatIfOptions extends Pick<PlayOptions, 'turn' | 'answer'> {
 
 export interface WhatIf extends Played {
   /** Events shared by both timelines, from the start of the turn until they diverge. */
-  readonly common: readonly TrailEvent[];
+  readonly common: readonly TimelineEvent[];
   /** Recorded events after the divergence. */
-  readonly recorded: readonly TrailEvent[];
+  readonly recorded: readonly TimelineEvent[];
   /** Events that would have happened instead. */
-  readonly now: readonly TrailEvent[];
+  readonly now: readonly TimelineEvent[];
   /** Notes for the user about how the answers were obtained. */
   readonly notes: readonly string[];
   readonly usd: number;
@@ -65,7 +65,7 @@ export async function whatIf(options: WhatIfOptions): Promise<WhatIf> {
   if (was.end.divergence) notes.add(`the present code goes another way by itself, in turn ${was.end.divergence.turn}`);
   const story = was.end.divergence && options.trail ? options.trail : was.events;
   return {
-    ...parted(story.filter(isStory), is.events.filter(isStory), turn),
+    ...parted(story.filter(isNarrativeEvent), is.events.filter(isNarrativeEvent), turn),
     ...is.end,
     notes: [...notes],
     usd: thinker.spent,
@@ -86,15 +86,15 @@ async function tellAll(
   { recording: { scripts }, turn, sandboxes }: WhatIfOptions,
   how: Pick<PlayOptions, 'answers' | 'answer'>,
 ) {
-  const events: TrailEvent[] = [];
+  const events: TimelineEvent[] = [];
   const end = await play({ ...how, turn, scripts, sandboxes, tell: (event) => events.push(event) });
   return { events, end };
 }
 
 /** Excludes events that only say where files were written, which is not part of what happened. */
-const isStory = ({ type }: TrailEvent): boolean => type !== 'archived' && type !== 'drafted';
+const isNarrativeEvent = ({ type }: TimelineEvent): boolean => type !== 'archived' && type !== 'drafted';
 
-function parted(was: readonly TrailEvent[], is: readonly TrailEvent[], turn: number) {
+function parted(was: readonly TimelineEvent[], is: readonly TimelineEvent[], turn: number) {
   const from = Math.max(
     0,
     was.findIndex((event) => event.type === 'turn' && event.turn === turn),

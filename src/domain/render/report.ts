@@ -2,7 +2,7 @@ import { memoryLines } from '../diagnosis/memory.js';
 import { between } from '../ids.js';
 import { inMarkdown } from '../text/markdown.js';
 import type { Ticket } from '../ticket/ticket.js';
-import type { TrailEvent } from '../ticket/trail.js';
+import type { TimelineEvent } from '../ticket/trail.js';
 import { boardLines } from './board-lines.js';
 import type { Section } from './card.js';
 import { nextVerbs } from './next-verbs.js';
@@ -89,7 +89,7 @@ function clients({ trail: { events } }: Ticket): Section[] {
 const bullets = (lines: readonly string[]): string[] =>
   (lines.length > 0 ? lines : ['nothing']).map((line) => `- ${inMarkdown(line)}`);
 
-function tellForReport(event: TrailEvent, start: string): string[] {
+function tellForReport(event: TimelineEvent, start: string): string[] {
   const { tag, lines, details } = tell(event);
   const [first, ...rest] = [...lines, ...details];
   return [

@@ -9,7 +9,7 @@ import { violationName } from '../monitor/violation.js';
 import type { Spent } from '../ticket/limits.js';
 import type { Move } from '../ticket/phases.js';
 import type { ProofSample } from '../ticket/proof.js';
-import type { Happening, TrailEvent } from '../ticket/trail.js';
+import type { TimelineEventData, TimelineEvent } from '../ticket/trail.js';
 import { boardOfTurn } from './board-lines.js';
 
 /** One paragraph of the rendered timeline. The CLI wraps and colours it, and reports render it as a list. */
@@ -22,14 +22,14 @@ export interface Paragraph {
 }
 
 /** Renders one timeline event. The demo, `watch`, `trail`, `replay` and the report all use it. */
-export function tell(event: TrailEvent): Paragraph {
+export function tell(event: TimelineEvent): Paragraph {
   const { tag, lines, details = [] } = words(event);
   return { tag, lines, details };
 }
 
 type Words = Pick<Paragraph, 'tag' | 'lines'> & Partial<Paragraph>;
 
-function words(event: Happening): Words {
+function words(event: TimelineEventData): Words {
   switch (event.type) {
     case 'filed':
       return {
@@ -153,7 +153,7 @@ function words(event: Happening): Words {
 }
 
 /** `claude (claude-sonnet-5-5, system@1 on-call-triage@2)`, `rules` */
-function thinker({ reasoner, model, prompt }: Extract<Happening, { type: 'thought' }>): string {
+function thinker({ reasoner, model, prompt }: Extract<TimelineEventData, { type: 'thought' }>): string {
   const by = [model, prompt].filter((part) => part !== null && part !== undefined);
   return by.length === 0 ? reasoner : `${reasoner} (${by.join(', ')})`;
 }
@@ -179,12 +179,12 @@ const UNEXPLAINED: ReadonlySet<Move> = new Set([
   'reopened',
 ]);
 
-function tellMove({ from, to, why, because }: Extract<Happening, { type: 'moved' }>): Words {
+function tellMove({ from, to, why, because }: Extract<TimelineEventData, { type: 'moved' }>): Words {
   const line = `${from} -> ${to}: ${because}`;
   return UNEXPLAINED.has(why) ? { tag: 'phase', lines: [line] } : { tag: 'phase', lines: [], details: [line] };
 }
 
-function tellAct(event: Extract<Happening, { type: 'acted' }>): Words {
+function tellAct(event: Extract<TimelineEventData, { type: 'acted' }>): Words {
   const exit = event.exit === null ? '' : ` (exit ${event.exit})`;
   const reason = event.reason === '' || event.reason === `exit ${event.exit}` ? [] : [event.reason];
   return {
@@ -194,7 +194,7 @@ function tellAct(event: Extract<Happening, { type: 'acted' }>): Words {
   };
 }
 
-function tellUndo({ proposal, step, command, outcome, journal }: Extract<Happening, { type: 'undid' }>): Words {
+function tellUndo({ proposal, step, command, outcome, journal }: Extract<TimelineEventData, { type: 'undid' }>): Words {
   const place = proposal === undefined ? '' : `#${proposal} `;
   return {
     tag: 'undo',
@@ -206,14 +206,14 @@ function tellUndo({ proposal, step, command, outcome, journal }: Extract<Happeni
 /**
  * Formats a verification result. For a healthy one, the reason is enough: `healthy 6 of 6; cause gone (after 11.4 s)`.
  */
-function tellProof({ result, reason, overMs }: Extract<Happening, { type: 'proof' }>): string {
+function tellProof({ result, reason, overMs }: Extract<TimelineEventData, { type: 'proof' }>): string {
   return result === 'healthy'
     ? `${reason} (after ${seconds(overMs)})`
     : `${result} after ${seconds(overMs)}: ${reason}`;
 }
 
 /** Formats a sample. Client health is shown with the last sample, and is in the details of the others. */
-function tellSampled({ sample, inRow, needed }: Extract<Happening, { type: 'sampled' }>): Words {
+function tellSampled({ sample, inRow, needed }: Extract<TimelineEventData, { type: 'sampled' }>): Words {
   const { lines, details = [] } = tellSample(sample, dots(inRow, needed));
   const clients = sample.clients === undefined ? [] : [sample.clients];
   return inRow < needed
@@ -279,7 +279,7 @@ export const tellInverse = ({ inverse }: Step): string =>
 export const formatPolicyDecision = ({ kind, code, reason }: PolicyDecision): string => `${kind}${code ? ` ${code}` : ''}: ${reason}`;
 
 /** `#2 approve by ana (signed, 1 of 2): go` */
-function tellAnswer({ proposal, answer, by, note, signed, count }: Extract<Happening, { type: 'decided' }>): string {
+function tellAnswer({ proposal, answer, by, note, signed, count }: Extract<TimelineEventData, { type: 'decided' }>): string {
   const how = [
     ...(signed === undefined ? [] : [signed ? 'signed' : 'unsigned']),
     ...(count && count.need > 1 ? [`${count.have} of ${count.need}`] : []),

@@ -13,7 +13,7 @@ import type { Limits, Spent } from './limits.js';
 import { NOTHING_SPENT } from './limits.js';
 import type { Phase } from './phases.js';
 import type { ProofResult, ProofRule } from './proof.js';
-import { EMPTY_TRAIL, type Trail } from './trail.js';
+import { EMPTY_TIMELINE, type Timeline } from './trail.js';
 
 /**
  * One incident, which is the whole state of a ticket workflow. It is a plain value, carried in full through
@@ -77,7 +77,7 @@ export interface Ticket {
   readonly brief: string | null;
   /** The user who took over the ticket. Omitted while Medic owns it. */
   readonly taken?: Taken;
-  readonly trail: Trail;
+  readonly trail: Timeline;
   /** Set if an agent examines supplied input instead of a service. */
   readonly errand?: Errand;
   /** The agent's findings. Omitted if it has not finished or the ticket is an incident. */
@@ -238,7 +238,7 @@ export function openTicket(filing: Filing, admission: Admission): Ticket {
     lastActAt: null,
     proof: null,
     brief: null,
-    trail: EMPTY_TRAIL,
+    trail: EMPTY_TIMELINE,
   };
 }
 

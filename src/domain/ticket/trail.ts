@@ -11,9 +11,9 @@ import type { Move, Phase } from './phases.js';
 import type { ProofResult, ProofSample } from './proof.js';
 
 /** One event in a ticket's chronological timeline. The timeline is the only record that the CLI and reports read. */
-export type TrailEvent = { readonly seq: number; readonly at: Instant } & Happening;
+export type TimelineEvent = { readonly seq: number; readonly at: Instant } & TimelineEventData;
 
-export type Happening =
+export type TimelineEventData =
   | {
       readonly type: 'filed';
       readonly ticket: TicketId;
@@ -166,7 +166,7 @@ export type Happening =
  * Maximum number of events in workflow state and query results. The archive and the workflow history contain all
  * events.
  */
-export const MAX_TRAIL = 600;
+export const MAX_TIMELINE_EVENTS = 600;
 /**
  * Maximum size of the timeline, in JSON characters. Temporal limits payloads to 2 MiB, and the timeline is only part of
  * a ticket.
@@ -174,17 +174,17 @@ export const MAX_TRAIL = 600;
 const MAX_CHARACTERS = 600_000;
 
 /** The size-bounded timeline of one ticket. */
-export interface Trail {
-  readonly events: readonly TrailEvent[];
+export interface Timeline {
+  readonly events: readonly TimelineEvent[];
   /** Sequence number of the next event, starting at 1. */
   readonly nextSeq: number;
 }
 
-export const EMPTY_TRAIL: Trail = { events: [], nextSeq: 1 };
+export const EMPTY_TIMELINE: Timeline = { events: [], nextSeq: 1 };
 
 /** Appends an event, and drops the oldest ones if the timeline is full. */
-export function extend(trail: Trail, at: Instant, happening: Happening): { trail: Trail; event: TrailEvent } {
-  const event: TrailEvent = { seq: trail.nextSeq, at, ...happening };
+export function extend(trail: Timeline, at: Instant, happening: TimelineEventData): { trail: Timeline; event: TimelineEvent } {
+  const event: TimelineEvent = { seq: trail.nextSeq, at, ...happening };
   const before = isOneOfMany(trail, happening) ? trail.events.slice(0, -1) : trail.events;
   return { trail: { events: newest([...before, event]), nextSeq: trail.nextSeq + 1 }, event };
 }
@@ -193,20 +193,20 @@ export function extend(trail: Trail, at: Instant, happening: Happening): { trail
  * Checks whether a reminder should replace the previous one. Only the first and last of a series are kept, because a
  * year of reminders would crowd out other events.
  */
-const isOneOfMany = ({ events }: Trail, { type }: Happening): boolean =>
+const isOneOfMany = ({ events }: Timeline, { type }: TimelineEventData): boolean =>
   type === 'reminded' && events.length > 1 && events.slice(-2).every((event) => event.type === type);
 
-function newest(events: readonly TrailEvent[]): readonly TrailEvent[] {
-  let from = Math.max(0, events.length - MAX_TRAIL);
+function newest(events: readonly TimelineEvent[]): readonly TimelineEvent[] {
+  let from = Math.max(0, events.length - MAX_TIMELINE_EVENTS);
   let excess = events.slice(from).reduce((sum, event) => sum + lengthOf(event), -MAX_CHARACTERS);
-  for (; excess > 0 && from < events.length - 1; from += 1) excess -= lengthOf(events[from] as TrailEvent);
+  for (; excess > 0 && from < events.length - 1; from += 1) excess -= lengthOf(events[from] as TimelineEvent);
   return from === 0 ? events : events.slice(from);
 }
 
-const lengths = new WeakMap<TrailEvent, number>();
+const lengths = new WeakMap<TimelineEvent, number>();
 
 /** Returns an event's JSON length. It is cached, because events never change. */
-function lengthOf(event: TrailEvent): number {
+function lengthOf(event: TimelineEvent): number {
   const known = lengths.get(event) ?? JSON.stringify(event).length;
   lengths.set(event, known);
   return known;

@@ -1,14 +1,14 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Screen } from '../../../app/cli/screen.js';
-import { createStoryPrinter, jsonLines } from '../../../app/cli/story-printer.js';
+import { createNarrativePrinter, jsonLines } from '../../../app/cli/story-printer.js';
 import { follow } from '../../../app/cli/trail.js';
 import type { TicketBook } from '../../../app/client/ticket-book.js';
 import { MedicError } from '../../../src/domain/errors.js';
-import type { TrailEvent } from '../../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../../src/domain/ticket/trail.js';
 import { KILLED_STORE, STORY } from '../../support/killed-store.js';
 import { paper } from './paper.js';
 
-type Answer = readonly TrailEvent[] | Error;
+type Answer = readonly TimelineEvent[] | Error;
 
 /** A book whose trail answers with these, one after the other; nothing else of it is asked. */
 function bookOf(answers: readonly Answer[]): { book: TicketBook; asked: number[] } {
@@ -27,7 +27,7 @@ function bookOf(answers: readonly Answer[]): { book: TicketBook; asked: number[]
 
 const [filed, ...others] = STORY;
 
-const brief = (screen: Screen) => createStoryPrinter(screen, { depth: 'brief' });
+const brief = (screen: Screen) => createNarrativePrinter(screen, { depth: 'brief' });
 
 describe('following a ticket', () => {
   it('prints what is new until it is closed, through an outage that is told once', async () => {
@@ -57,7 +57,7 @@ describe('following a ticket', () => {
   });
 
   it('stops at an open phase when it is asked to', async () => {
-    const escalated: TrailEvent = {
+    const escalated: TimelineEvent = {
       ...{ seq: 2, at: KILLED_STORE.filedAt, type: 'moved', from: 'investigating', to: 'escalated' },
       ...{ why: 'escalated', because: 'nothing fits' },
     };

@@ -1,14 +1,14 @@
 import { describe, expect, it } from '@jest/globals';
-import { createStoryPrinter } from '../../../app/cli/story-printer.js';
-import type { TrailEvent } from '../../../src/domain/ticket/trail.js';
+import { createNarrativePrinter } from '../../../app/cli/story-printer.js';
+import type { TimelineEvent } from '../../../src/domain/ticket/trail.js';
 import { STORY } from '../../support/killed-store.js';
 import { type Paper, paper } from './paper.js';
 
 function printed(
   { screen, out }: Paper,
-  { depth, events = STORY, start }: { depth: 'brief' | 'whole'; events?: readonly TrailEvent[]; start?: string },
+  { depth, events = STORY, start }: { depth: 'brief' | 'whole'; events?: readonly TimelineEvent[]; start?: string },
 ): string[] {
-  const printer = createStoryPrinter(screen, { depth, start });
+  const printer = createNarrativePrinter(screen, { depth, start });
   for (const event of events) printer.print(event);
   return out();
 }
@@ -37,7 +37,7 @@ describe('the printed story', () => {
   it('goes on with all dots on a new line when something else was printed in between', () => {
     const one = paper({ columns: 80 });
     const { screen, out } = one;
-    const printer = createStoryPrinter(screen, { depth: 'brief' });
+    const printer = createNarrativePrinter(screen, { depth: 'brief' });
     const samples = STORY.filter((event) => event.type === 'sampled' || event.type === 'proof');
     for (const event of samples.slice(0, 5)) printer.print(event);
     screen.err('worker died');
@@ -60,14 +60,14 @@ describe('the printed story', () => {
   });
 
   it('says it again when a sample falls back', () => {
-    const [first] = STORY.filter((event): event is TrailEvent & { type: 'sampled' } => event.type === 'sampled');
+    const [first] = STORY.filter((event): event is TimelineEvent & { type: 'sampled' } => event.type === 'sampled');
     const row = [0, 0, 1, 2, 0, 0, 1].map((inRow) => ({ ...first!, inRow }));
     const dots = printed(paper(), { depth: 'brief', events: row }).map((line) => /[●○]+/.exec(line)?.[0]);
     expect(dots).toEqual(['○○○○○○', '●○○○○○', '○○○○○○', '●○○○○○']);
   });
 
   it('tells a proof that failed with its reason, without dots', () => {
-    const proof: TrailEvent = {
+    const proof: TimelineEvent = {
       ...{ seq: 1, at: '2026-01-02T03:04:05.000Z', type: 'proof' },
       ...{ result: 'unknown', reason: 'PD cannot be read', overMs: 60_000 },
     };

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { countStory } from '../../../app/worker/ticket-metrics.js';
+import { createEventCounter } from '../../../app/worker/ticket-metrics.js';
 import { beganAt } from '../../../src/domain/ticket/ticket.js';
 import { createMetrics } from '../../../src/telemetry/metrics.js';
 import { archivedKill, KILLED_STORE, STORY } from '../../support/killed-store.js';
@@ -7,7 +7,7 @@ import { archivedKill, KILLED_STORE, STORY } from '../../support/killed-store.js
 it('a worker that comes in the middle of a ticket counts the times of what it sees, from the beginning of the trouble', async () => {
   const { ticket } = archivedKill();
   const metrics = createMetrics({ clock: { now: () => 0 }, ticketCounts: async () => ({}) });
-  const count = countStory(metrics);
+  const count = createEventCounter(metrics);
   const acted = STORY.findIndex(({ type }) => type === 'acted');
   for (const event of STORY.slice(acted)) count(KILLED_STORE.id, event, beganAt(ticket));
   const text = await metrics.registry.metrics();

@@ -5,7 +5,7 @@ import { canonical } from '../../../src/domain/canonical.js';
 import { ERRORS, MedicError } from '../../../src/domain/errors.js';
 import { parseTicketId, ticketId } from '../../../src/domain/ids.js';
 import { limitsLeft, NOTHING_SPENT, turnLimit } from '../../../src/domain/ticket/limits.js';
-import { EMPTY_TRAIL, extend, MAX_TRAIL, type Trail } from '../../../src/domain/ticket/trail.js';
+import { EMPTY_TIMELINE, extend, MAX_TIMELINE_EVENTS, type Timeline } from '../../../src/domain/ticket/trail.js';
 
 describe('canonical bytes', () => {
   it('do not depend on the order in which a value was built (property)', () => {
@@ -75,10 +75,10 @@ describe('limits', () => {
 
 describe('the trail', () => {
   it('numbers events without a gap and stays bounded', () => {
-    let trail: Trail = EMPTY_TRAIL;
-    for (let i = 0; i < MAX_TRAIL + 10; i += 1) trail = extend(trail, 'now', { type: 'turn', turn: i, run: 'r' }).trail;
-    expect(trail.events).toHaveLength(MAX_TRAIL);
-    expect(trail.events.map((e) => e.seq)).toEqual(Array.from({ length: MAX_TRAIL }, (_, i) => i + 11));
+    let trail: Timeline = EMPTY_TIMELINE;
+    for (let i = 0; i < MAX_TIMELINE_EVENTS + 10; i += 1) trail = extend(trail, 'now', { type: 'turn', turn: i, run: 'r' }).trail;
+    expect(trail.events).toHaveLength(MAX_TIMELINE_EVENTS);
+    expect(trail.events.map((e) => e.seq)).toEqual(Array.from({ length: MAX_TIMELINE_EVENTS }, (_, i) => i + 11));
   });
 });
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { HypothesisUpdate } from '../../../src/domain/diagnosis/hypothesis.js';
 import type { NextStep, Thought } from '../../../src/domain/diagnosis/next-step.js';
-import type { TrailEvent } from '../../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../../src/domain/ticket/trail.js';
 import { MESSAGES, QUERIES } from '../../../workflows/contract.js';
 import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';
@@ -10,7 +10,7 @@ import { inPhase, moves, trail, withTicket } from '../ticket-run.js';
 
 const temporal = withTemporal();
 
-const returned = (events: readonly TrailEvent[]) =>
+const returned = (events: readonly TimelineEvent[]) =>
   events.flatMap((e) => (e.type === 'returned' ? e.missing.map((words) => `${e.about ?? 'proposal'}: ${words}`) : []));
 const thinks = (nextStep: NextStep, ...hypotheses: readonly HypothesisUpdate[]): Thought => ({
   ...thought(nextStep, true),

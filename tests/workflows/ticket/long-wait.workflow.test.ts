@@ -11,7 +11,7 @@ import { resetTicket } from '../../../app/client/reset.js';
 import { openInstance } from '../../../app/instance/process/instance.js';
 import type { WhatIf } from '../../../app/replay/whatif/what-if.js';
 import { ticketWorkflowId } from '../../../src/domain/ids.js';
-import type { TrailEvent } from '../../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../../src/domain/ticket/trail.js';
 import { createArchive } from '../../../src/evidence/archive.js';
 import { unpackBundle } from '../../../src/evidence/bundle.js';
 import { compiledFile } from '../../../src/util/package-root.js';
@@ -172,7 +172,7 @@ async function onInstance(home: string, work: () => Promise<unknown>): Promise<v
   await work().finally(instance.close);
 }
 
-const turnsIn = (events: readonly TrailEvent[]): number[] =>
+const turnsIn = (events: readonly TimelineEvent[]): number[] =>
   events.flatMap((event) => (event.type === 'turn' ? [event.turn] : []));
 
 const valueOn = <T = { turn: number }[]>({ out }: Paper): T => JSON.parse(out().join('\n')).value;

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { NextStep } from '../../../src/domain/diagnosis/next-step.js';
 import { type Call, describeCall } from '../../../src/domain/diagnosis/query.js';
 import { instant } from '../../../src/domain/ids.js';
-import type { TrailEvent } from '../../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../../src/domain/ticket/trail.js';
 import { MESSAGES } from '../../../workflows/contract.js';
 import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';
@@ -24,7 +24,7 @@ function asksFirst(activities: AllActivities, calls: (turn: number) => readonly 
   };
 }
 
-const looked = (events: readonly TrailEvent[]) =>
+const looked = (events: readonly TimelineEvent[]) =>
   events.flatMap((e) => (e.type === 'looked' ? [e.evidence.map(({ call }) => call && describeCall(call))] : []));
 
 describe('a turn', () => {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Runtime } from '@temporalio/worker';
 import { quietRuntime, replay } from '../../../../app/replay/replay.js';
-import type { TrailEvent } from '../../../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../../../src/domain/ticket/trail.js';
 import { packageRoot } from '../../../../src/util/package-root.js';
 import { playedAgain } from '../../../support/played-again.js';
 
@@ -18,7 +18,7 @@ describe('a recorded ticket that is played again with the answers of its record'
   afterAll(() => runtime?.shutdown());
 
   it.each(histories)('%s goes the way that a replay by Temporal goes, event by event', async (name) => {
-    const events: TrailEvent[] = [];
+    const events: TimelineEvent[] = [];
     const text = readFileSync(join(folder, name), 'utf8');
     await replay({ text, source: name, workflowId: 'x', tell: (_ticket, event) => events.push(event) });
     expect(events.length).toBeGreaterThan(0);

@@ -11,7 +11,7 @@ import { loadAgent } from '../../../../src/config/agent.js';
 import { loadPolicy } from '../../../../src/config/policy.js';
 import type { NextStep } from '../../../../src/domain/diagnosis/next-step.js';
 import { evidenceId } from '../../../../src/domain/ids.js';
-import type { TrailEvent } from '../../../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../../../src/domain/ticket/trail.js';
 import { createOverlayStore } from '../../../../src/evidence/overlay-store.js';
 import type { PolicyFile } from '../../../../src/policy/policy-file.js';
 import type { Reasoner } from '../../../../src/reasoner/reasoner.js';
@@ -73,7 +73,7 @@ const says = (nextStep: NextStep): Reasoner => ({
   }),
 });
 
-const types = (events: readonly TrailEvent[]) => events.map(({ type }) => type);
+const types = (events: readonly TimelineEvent[]) => events.map(({ type }) => type);
 
 describe('a recorded ticket that is run on', () => {
   it('goes the way it went when nothing is changed, and nobody thinks', async () => {

@@ -3,10 +3,10 @@ import { evidenceId, hypothesisId, ticketId } from '../../../../src/domain/ids.j
 import { boardLines, boardOfTurn, confidenceHistory } from '../../../../src/domain/render/board-lines.js';
 import { counted, dots, sinceStart, tell } from '../../../../src/domain/render/story.js';
 import { MOVES, type Move } from '../../../../src/domain/ticket/phases.js';
-import type { Happening, TrailEvent } from '../../../../src/domain/ticket/trail.js';
+import type { TimelineEventData, TimelineEvent } from '../../../../src/domain/ticket/trail.js';
 import { BOARDS, PROPOSAL, STORY } from '../../../support/killed-store.js';
 
-const told = (happening: Happening) => tell({ seq: 1, at: '2026-01-02T03:04:05.000Z', ...happening });
+const told = (happening: TimelineEventData) => tell({ seq: 1, at: '2026-01-02T03:04:05.000Z', ...happening });
 const moved = (why: Move) =>
   told({ type: 'moved', from: 'investigating', to: MOVES[why].to, why, because: 'so it is' });
 
@@ -76,7 +76,7 @@ describe('the story of a ticket', () => {
     }
   });
 
-  it.each<[Happening, string, readonly string[]]>([
+  it.each<[TimelineEventData, string, readonly string[]]>([
     [
       { type: 'filed', ticket: ticketId('tikv', 8), violations: [], recurrenceOf: ticketId('tikv', 7) },
       'ticket',
@@ -211,7 +211,7 @@ describe('the story of a ticket', () => {
   });
 
   it('says why a look failed instead of what it found', () => {
-    const [looked] = STORY.filter((event): event is TrailEvent & { type: 'looked' } => event.type === 'looked');
+    const [looked] = STORY.filter((event): event is TimelineEvent & { type: 'looked' } => event.type === 'looked');
     const evidence = (looked?.evidence ?? []).map((e) => ({ ...e, exit: null, failure: 'no answer within 900 ms' }));
     expect(told({ type: 'looked', why: '', evidence }).lines[0]).toBe(
       'e2 lab$ labctl inspect tikv-0 -> no answer within 900 ms',

@@ -1,18 +1,18 @@
 import { describe, expect, it } from '@jest/globals';
 import { waitsFor } from '../../../../src/domain/render/waits-for.js';
 import type { Ticket } from '../../../../src/domain/ticket/ticket.js';
-import { EMPTY_TRAIL, extend, type Happening } from '../../../../src/domain/ticket/trail.js';
+import { EMPTY_TIMELINE, extend, type TimelineEventData } from '../../../../src/domain/ticket/trail.js';
 import { archivedKill, KILLED_STORE } from '../../../support/killed-store.js';
 
 /** The ticket while it carries out its plan, after these events. */
-function acting(...happenings: readonly Happening[]): Ticket {
-  const trail = happenings.reduce((sum, next) => extend(sum, KILLED_STORE.filedAt, next).trail, EMPTY_TRAIL);
+function acting(...happenings: readonly TimelineEventData[]): Ticket {
+  const trail = happenings.reduce((sum, next) => extend(sum, KILLED_STORE.filedAt, next).trail, EMPTY_TIMELINE);
   return { ...archivedKill().ticket, phase: 'remediating', trail };
 }
 
-const shut: Happening = { type: 'gate', granted: false, reason: 'frozen by ana: new racks' };
-const open: Happening = { type: 'gate', granted: true, reason: 'lease on tikv-0' };
-const permitted: Happening = {
+const shut: TimelineEventData = { type: 'gate', granted: false, reason: 'frozen by ana: new racks' };
+const open: TimelineEventData = { type: 'gate', granted: true, reason: 'lease on tikv-0' };
+const permitted: TimelineEventData = {
   ...{ type: 'moved', from: 'proposing', to: 'remediating', why: 'permitted', because: 'pre-approved' },
 };
 
