@@ -4,11 +4,11 @@ import type { Approval, ApprovalNeed, Purpose, Said } from '../src/domain/approv
 import type { Basis, Proposal, ProposalDraft, PolicyDecision, Step, StepPolicyDecision } from '../src/domain/approval/proposal.js';
 import type { BudgetNotice } from '../src/domain/budget/budget-notice.js';
 import type { Cause } from '../src/domain/diagnosis/cause.js';
-import type { Digest, OtherTicket } from '../src/domain/diagnosis/digest.js';
+import type { ReasonerInput, OtherTicket } from '../src/domain/diagnosis/digest.js';
 import type { Evidence } from '../src/domain/diagnosis/evidence.js';
 import type { Expectation } from '../src/domain/diagnosis/expectation.js';
 import type { Drafted, Recollection } from '../src/domain/diagnosis/memory.js';
-import type { Thought } from '../src/domain/diagnosis/next-step.js';
+import type { ReasonerResult } from '../src/domain/diagnosis/next-step.js';
 import type { Call } from '../src/domain/diagnosis/query.js';
 import type { Lease, LeaseAnswer, LeaseRequest } from '../src/domain/dispatch/desk.js';
 import type { EvidenceId, Instant, ProposalId, Target, TicketId } from '../src/domain/ids.js';
@@ -152,7 +152,7 @@ export interface Examined {
 }
 
 export interface ThinkActivities {
-  think(input: { readonly digest: Digest; readonly pictureSha: string }): Promise<Thought>;
+  think(input: { readonly digest: ReasonerInput; readonly pictureSha: string }): Promise<ReasonerResult>;
 }
 
 export interface PolicyActivities {

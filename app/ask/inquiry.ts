@@ -7,9 +7,9 @@ import { createLook } from '../../activities/look.js';
 import { type SubjectContexts, getSubjectContext } from '../../activities/room.js';
 import { createThink } from '../../activities/think.js';
 import type { BudgetPort } from '../../src/domain/budget/reservation.js';
-import type { Digest } from '../../src/domain/diagnosis/digest.js';
+import type { ReasonerInput } from '../../src/domain/diagnosis/digest.js';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
-import type { Thought } from '../../src/domain/diagnosis/next-step.js';
+import type { ReasonerResult } from '../../src/domain/diagnosis/next-step.js';
 import type { Call } from '../../src/domain/diagnosis/query.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { evidenceId, ticketId } from '../../src/domain/ids.js';
@@ -68,7 +68,7 @@ export interface Inquiry {
    * heartbeats.
    */
   lookAtPicture(subject: string): Promise<StateObservation>;
-  think(digest: Digest): Promise<Thought>;
+  think(digest: ReasonerInput): Promise<ReasonerResult>;
 }
 
 /**

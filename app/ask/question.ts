@@ -3,10 +3,10 @@ import { brokenIn } from '../../activities/health.js';
 import { type SubjectContext, getSubjectContext } from '../../activities/room.js';
 import { MAX_STATE_AGE_SAMPLES } from '../../activities/ruling.js';
 import { updateBoard } from '../../src/domain/diagnosis/board.js';
-import type { Digest } from '../../src/domain/diagnosis/digest.js';
+import type { ReasonerInput } from '../../src/domain/diagnosis/digest.js';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import type { Hypothesis } from '../../src/domain/diagnosis/hypothesis.js';
-import { MAX_CALLS_PER_LOOK, type NextStep, type Thought } from '../../src/domain/diagnosis/next-step.js';
+import { MAX_CALLS_PER_LOOK, type NextStep, type ReasonerResult } from '../../src/domain/diagnosis/next-step.js';
 import { type Call, callBytes } from '../../src/domain/diagnosis/query.js';
 import { instant, type Target, ticketId } from '../../src/domain/ids.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
@@ -80,7 +80,7 @@ interface Asked
   readonly inquiry: Inquiry;
   readonly question: Question;
   readonly room: SubjectContext;
-  readonly ticket: Digest['ticket'];
+  readonly ticket: ReasonerInput['ticket'];
   /** The violations to explain. */
   readonly about: readonly Violation[];
   readonly pictures: Evidence[];
@@ -123,9 +123,9 @@ async function begin(inquiry: Inquiry, question: Question): Promise<Asked> {
 const askAll = (inquiry: Inquiry, subject: string, calls: readonly Call[]): Promise<Evidence[]> =>
   Promise.all(calls.slice(0, MAX_CALLS_PER_LOOK).map((call) => inquiry.look(subject, call)));
 
-async function think(asked: Asked, turn: number): Promise<Thought> {
+async function think(asked: Asked, turn: number): Promise<ReasonerResult> {
   const evidence = [...asked.pictures, ...asked.queries];
-  const thought = await asked.inquiry.think(digestOf(asked, { turn, evidence }));
+  const thought = await asked.inquiry.think(buildReasonerInput(asked, { turn, evidence }));
   const known = new Set(evidence.map(({ id }) => id));
   asked.board = updateBoard(asked.board, thought.hypotheses, { turn, known }).board;
   asked.transcript = thought.transcript ?? asked.transcript;
@@ -145,10 +145,10 @@ async function goOn(asked: Asked, step: NextStep): Promise<void> {
   asked.pictures.push(asked.picture.evidence);
 }
 
-function digestOf(
+function buildReasonerInput(
   { ticket, question, about, picture, board, transcript, quorum }: Asked,
   { turn, evidence }: { readonly turn: number; readonly evidence: readonly Evidence[] },
-): Digest {
+): ReasonerInput {
   const at = instant(Date.now());
   return {
     ...{ ticket, subject: question.subject, environment: 'asked', turn, at, violations: about, cleared: [] },

@@ -3,7 +3,7 @@ import { MedicError } from '../../src/domain/errors.js';
 import type { TicketId } from '../../src/domain/ids.js';
 import { counted } from '../../src/domain/render/story.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
-import { archivedThoughts } from '../replay/recorded-thoughts.js';
+import { loadArchivedTurns } from '../replay/recorded-thoughts.js';
 import { type RethinkDeps, type Rethought, rethink } from '../replay/rethink.js';
 import { archivedRecording } from '../replay/whatif/recording.js';
 import type { WorkerSettings } from '../worker/settings.js';
@@ -68,7 +68,7 @@ function tally(rows: readonly Row[], differ: number): string {
 async function diffTicketTurns(text: string, session: Session, options: PromptsDiffOptions): Promise<Row[]> {
   const ticket = await session.book.resolve(text);
   const { archived: load, historyOf } = session.book;
-  const turns = await archivedThoughts({ load, historyOf }, ticket);
+  const turns = await loadArchivedTurns({ load, historyOf }, ticket);
   return (await rethink(turns, await rethinkDeps(ticket, session, options))).map((row) => ({ ...row, ticket }));
 }
 

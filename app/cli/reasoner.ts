@@ -3,7 +3,7 @@ import { loadModels } from '../../src/config/models.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { contentFiles } from '../config/content.js';
-import { archivedThoughts } from '../replay/recorded-thoughts.js';
+import { loadArchivedTurns } from '../replay/recorded-thoughts.js';
 import type { WorkerSettings } from '../worker/settings.js';
 
 type Asked = WorkerSettings['reasoner'];
@@ -15,7 +15,7 @@ type Env = Readonly<Record<string, string | undefined>>;
  * @throws MedicError `MEDIC_MODEL_KEY_MISSING`, `MEDIC_MODEL_UNKNOWN`, `MEDIC_TICKET_UNKNOWN`, `MEDIC_CONFIG_*`
  */
 export async function checkReasoner(asked: Asked, { env, home }: { env: Env; home: string }): Promise<void> {
-  if (asked.kind === 'recorded') await archivedThoughts(createArchive({ home: resolve(home) }), asked.ticket);
+  if (asked.kind === 'recorded') await loadArchivedTurns(createArchive({ home: resolve(home) }), asked.ticket);
   if (asked.kind !== 'claude') return;
   if (!env.ANTHROPIC_API_KEY) throw new MedicError('MEDIC_MODEL_KEY_MISSING', 'ANTHROPIC_API_KEY is not set');
   const { prices } = await loadModels(contentFiles().modelsFile);

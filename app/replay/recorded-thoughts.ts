@@ -1,5 +1,5 @@
 import { defaultPayloadConverter } from '@temporalio/common';
-import type { Thought } from '../../src/domain/diagnosis/next-step.js';
+import type { ReasonerResult } from '../../src/domain/diagnosis/next-step.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { TicketId } from '../../src/domain/ids.js';
 import type { Archive } from '../../src/evidence/archive.js';
@@ -18,7 +18,7 @@ export interface RecordedTurn extends RecordedThought {
  * Returns every reasoner result of an archived ticket, for use by the `recorded` reasoner. Throws
  * `MEDIC_TICKET_UNKNOWN`.
  */
-export async function archivedThoughts(
+export async function loadArchivedTurns(
   archive: Pick<Archive, 'load' | 'historyOf'>,
   text: string,
 ): Promise<RecordedTurn[]> {
@@ -26,13 +26,13 @@ export async function archivedThoughts(
   const { history } = (await archive.load(ticket)) ?? {};
   if (history) {
     const runs = [...(await earlierHistories({ ticket, history, archive })), history];
-    return runs.flatMap((run) => recordedThoughts(parseHistory(run, ticket)));
+    return runs.flatMap((run) => extractRecordedTurns(parseHistory(run, ticket)));
   }
   throw new MedicError('MEDIC_TICKET_UNKNOWN', `${ticket} is not archived with its history`);
 }
 
 /** Extracts every reasoner result and its turn from a ticket's history. */
-export function recordedThoughts(history: History): RecordedTurn[] {
+export function extractRecordedTurns(history: History): RecordedTurn[] {
   const events = history.events ?? [];
   const digests = new Map(
     events.flatMap((event) => {
@@ -48,6 +48,6 @@ export function recordedThoughts(history: History): RecordedTurn[] {
     const [result] = completed?.result?.payloads ?? [];
     return digest === undefined || !result
       ? []
-      : [{ turn: digest.turn, digest, thought: defaultPayloadConverter.fromPayload<Thought>(result) }];
+      : [{ turn: digest.turn, digest, thought: defaultPayloadConverter.fromPayload<ReasonerResult>(result) }];
   });
 }

@@ -1,5 +1,5 @@
-import type { Digest } from '../../src/domain/diagnosis/digest.js';
-import type { Thought } from '../../src/domain/diagnosis/next-step.js';
+import type { ReasonerInput } from '../../src/domain/diagnosis/digest.js';
+import type { ReasonerResult } from '../../src/domain/diagnosis/next-step.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
 import { usageOf } from '../../src/reasoner/claude/usage.js';
@@ -20,8 +20,8 @@ export interface ThinkAgainDeps {
  * The result of a rerun. If it failed, `thought` is `null` and `why` gives the reason. The cost is reported in both
  * cases.
  */
-export type ThoughtAgain =
-  | { readonly thought: Thought; readonly usd: number }
+export type RerunResult =
+  | { readonly thought: ReasonerResult; readonly usd: number }
   | { readonly thought: null; readonly usd: number; readonly why: string };
 
 /**
@@ -29,9 +29,9 @@ export type ThoughtAgain =
  * are thrown.
  */
 export async function thinkAgain(
-  digest: Digest,
+  digest: ReasonerInput,
   { reasoner, evidence, tries, run }: ThinkAgainDeps,
-): Promise<ThoughtAgain> {
+): Promise<RerunResult> {
   const hashes = new Map(digest.evidence.map(({ id, sha256 }) => [id, sha256]));
   const attempt: Attempt = { run, number: 1, calls: [], failures: [] };
   for (let number = 1; ; number += 1)

@@ -3,7 +3,7 @@ import type { Reasoner } from '../../src/reasoner/reasoner.js';
 import { createRecordedReasoner } from '../../src/reasoner/recorded.js';
 import { createRulesReasoner } from '../../src/reasoner/rules.js';
 import type { Subject } from '../../src/subject/protocol.js';
-import { archivedThoughts } from '../replay/recorded-thoughts.js';
+import { loadArchivedTurns } from '../replay/recorded-thoughts.js';
 import type { LiveClaudeDeps } from './claude.js';
 import type { WorkerSettings } from './settings.js';
 
@@ -28,7 +28,7 @@ export async function chooseReasoner(asked: WorkerSettings['reasoner'], deps: Re
       return createLiveClaude({ ...deps, model: asked.model ?? null, rules: createRulesReasoner(deps.subject) });
     }
     case 'recorded':
-      return createRecordedReasoner(await archivedThoughts(deps.archive, asked.ticket));
+      return createRecordedReasoner(await loadArchivedTurns(deps.archive, asked.ticket));
     case 'recorded-home':
       return recordedIn(createArchive({ home: asked.home }));
   }
@@ -38,6 +38,6 @@ export async function chooseReasoner(asked: WorkerSettings['reasoner'], deps: Re
 const recordedIn = (archive: Archive): Reasoner => ({
   name: 'recorded',
   async reason(digest, tools) {
-    return createRecordedReasoner(await archivedThoughts(archive, digest.ticket)).reason(digest, tools);
+    return createRecordedReasoner(await loadArchivedTurns(archive, digest.ticket)).reason(digest, tools);
   },
 });

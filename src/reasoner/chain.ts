@@ -1,5 +1,5 @@
-import type { Digest } from '../domain/diagnosis/digest.js';
-import type { Thought } from '../domain/diagnosis/next-step.js';
+import type { ReasonerInput } from '../domain/diagnosis/digest.js';
+import type { ReasonerResult } from '../domain/diagnosis/next-step.js';
 import { usageOf } from './claude/usage.js';
 import { BudgetRefusal, ModelFailure } from './model-failure.js';
 import type { Attempt, Reasoner, ReasonerTools } from './reasoner.js';
@@ -53,18 +53,18 @@ export function createChain(deps: ChainDeps): Reasoner {
 }
 
 /** Checks the ticket's own limits. The budget enforces the monthly and per-agent ceilings. */
-function whyNothingMayBePaid({ left }: Digest): string | null {
+function whyNothingMayBePaid({ left }: ReasonerInput): string | null {
   if (left.tokens <= 0) return "the ticket's limit of tokens is reached";
   return left.usd <= 0 ? "the ticket's limit of money is reached" : null;
 }
 
 interface Asking {
-  readonly digest: Digest;
+  readonly digest: ReasonerInput;
   readonly tools: ReasonerTools;
 }
 
 type Outcome =
-  | { readonly kind: 'thought'; readonly thought: Thought }
+  | { readonly kind: 'thought'; readonly thought: ReasonerResult }
   /** Fall back to the next model. */
   | { readonly kind: 'passed'; readonly why: string }
   /** The budget allows no model to be called. */
@@ -103,12 +103,12 @@ function whySkipped({ triesEach, resting, now }: ChainDeps, { name }: Reasoner, 
   return rest && own.length === 0 && rest.untilMs > now() ? `${name} rests after failures: ${rest.words}` : null;
 }
 
-async function byRules(rules: Reasoner, { digest, tools, why }: Asking & { readonly why: string }): Promise<Thought> {
+async function byRules(rules: Reasoner, { digest, tools, why }: Asking & { readonly why: string }): Promise<ReasonerResult> {
   const thought = await rules.reason(digest, tools);
   const { calls } = tools.attempt;
   const paid = calls.length > 0 ? { calls, usage: usageOf(calls) } : {};
   return withNotes({ ...thought, ...paid }, [`rules think: ${why}`]);
 }
 
-const withNotes = (thought: Thought, notes: readonly string[]): Thought =>
+const withNotes = (thought: ReasonerResult, notes: readonly string[]): ReasonerResult =>
   notes.length === 0 ? thought : { ...thought, notes: [...notes, ...(thought.notes ?? [])] };

@@ -1,5 +1,5 @@
-import type { Digest } from '../domain/diagnosis/digest.js';
-import type { ModelCall, Thought } from '../domain/diagnosis/next-step.js';
+import type { ReasonerInput } from '../domain/diagnosis/digest.js';
+import type { ModelCall, ReasonerResult } from '../domain/diagnosis/next-step.js';
 import type { EvidenceId } from '../domain/ids.js';
 import type { ModelFailure } from './model-failure.js';
 
@@ -10,7 +10,7 @@ import type { ModelFailure } from './model-failure.js';
 export interface Reasoner {
   readonly name: string;
   /** Throws `ModelFailure` if a model call fails, and `BudgetRefusal` if the budget forbids it. */
-  reason(digest: Digest, tools: ReasonerTools): Promise<Thought>;
+  reason(digest: ReasonerInput, tools: ReasonerTools): Promise<ReasonerResult>;
 }
 
 export interface ReasonerTools {

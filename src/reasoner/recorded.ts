@@ -1,11 +1,11 @@
-import type { Thought } from '../domain/diagnosis/next-step.js';
+import type { ReasonerResult } from '../domain/diagnosis/next-step.js';
 import { MedicError } from '../domain/errors.js';
 import type { Reasoner } from './reasoner.js';
 
 /** One archived turn. */
 export interface RecordedThought {
   readonly turn: number;
-  readonly thought: Thought;
+  readonly thought: ReasonerResult;
 }
 
 /**

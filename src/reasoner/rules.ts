@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import type { Digest } from '../domain/diagnosis/digest.js';
-import type { Thought } from '../domain/diagnosis/next-step.js';
+import type { ReasonerInput } from '../domain/diagnosis/digest.js';
+import type { ReasonerResult } from '../domain/diagnosis/next-step.js';
 import type { Violation } from '../domain/monitor/violation.js';
 import type { Subject } from '../subject/protocol.js';
 import type { Reasoner, ReasonerTools } from './reasoner.js';
@@ -46,11 +46,11 @@ const NO_MODEL = {
 
 interface Turn<P> {
   readonly ruleSet: RuleSet<P>;
-  readonly digest: Digest;
+  readonly digest: ReasonerInput;
   readonly tools: ReasonerTools;
 }
 
-async function think<P>({ ruleSet, digest, tools }: Turn<P>): Promise<Pick<Thought, 'nextStep' | 'hypotheses'>> {
+async function think<P>({ ruleSet, digest, tools }: Turn<P>): Promise<Pick<ReasonerResult, 'nextStep' | 'hypotheses'>> {
   const picture = JSON.parse(await tools.body(digest.picture.evidence)) as P;
   const calm = concludeCalm({ digest, checks: ruleSet.invariants, picture });
   if (calm) return { nextStep: calm, hypotheses: [] };
@@ -76,15 +76,15 @@ async function think<P>({ ruleSet, digest, tools }: Turn<P>): Promise<Pick<Thoug
  * Returns the violations to investigate. If none is active but some checks are unknown, cleared violations still show
  * where to look.
  */
-const symptomsOf = ({ violations, cleared }: Digest): readonly Violation[] =>
+const symptomsOf = ({ violations, cleared }: ReasonerInput): readonly Violation[] =>
   violations.length > 0 ? violations : cleared.map(({ violation }) => violation);
 
-function unknownChecksWords({ violations }: Digest): string {
+function unknownChecksWords({ violations }: ReasonerInput): string {
   const checks = violations.map(({ invariant }) => invariant).join(', ');
   return `Medic has no data for ${checks}, so it would miss a failure there. Check the service and Medic's access to it; \`medic doctor\` lists the sources that fail`;
 }
 
-function noRuleWords({ violations, picture }: Digest): string {
+function noRuleWords({ violations, picture }: ReasonerInput): string {
   const symptoms = violations.map(({ message }) => message).join('; ') || 'something could not be judged';
   return `no rule explains: ${symptoms}. Cluster state (${picture.evidence}): ${picture.lines[0] ?? 'empty'}`;
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Runtime } from '@temporalio/worker';
 import { parseHistory } from '../../app/client/history.js';
-import { recordedThoughts } from '../../app/replay/recorded-thoughts.js';
+import { extractRecordedTurns } from '../../app/replay/recorded-thoughts.js';
 import { quietRuntime, replay } from '../../app/replay/replay.js';
 import { tell } from '../../src/domain/render/story.js';
 import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
@@ -44,7 +44,7 @@ describe('a recorded history', () => {
   });
 
   it.each(histories)('%s gives its thoughts back by turn, for the recorded reasoner', (name) => {
-    const thoughts = recordedThoughts(parseHistory(readFileSync(join(folder, name), 'utf8'), name));
+    const thoughts = extractRecordedTurns(parseHistory(readFileSync(join(folder, name), 'utf8'), name));
     expect(thoughts.map(({ turn }) => turn)).toEqual(thoughts.map((_, i) => i + 1));
     expect(thoughts.map(({ thought }) => thought.nextStep.kind)).toEqual(['look', 'propose']);
   });

@@ -13,7 +13,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { execa } from 'execa';
-import type { Digest } from '../../src/domain/diagnosis/digest.js';
+import type { ReasonerInput } from '../../src/domain/diagnosis/digest.js';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import type { ShellCall } from '../../src/domain/diagnosis/query.js';
 import { evidenceId, instant, ticketId } from '../../src/domain/ids.js';
@@ -118,7 +118,7 @@ describe('the service that the tutorial adds', () => {
       picture: { evidence: evidenceId(1), lines: relay.subject.summary(picture) },
       evidence,
       left: { turns: 20, looks: 20, acts: 2, tokens: 0, usd: 0, wallMs: 60_000 },
-    } as unknown as Digest;
+    } as unknown as ReasonerInput;
     const bodies = new Map([
       [evidenceId(1), JSON.stringify(picture)],
       ...evidence.map(({ id, body }) => [id, body] as const),

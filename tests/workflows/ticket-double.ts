@@ -3,7 +3,7 @@ import type { PolicyDecisionKind } from '../../src/domain/approval/proposal.js';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import type { HypothesisStatus, HypothesisUpdate } from '../../src/domain/diagnosis/hypothesis.js';
 import { NOTHING_KNOWN } from '../../src/domain/diagnosis/memory.js';
-import type { NextStep, Thought } from '../../src/domain/diagnosis/next-step.js';
+import type { NextStep, ReasonerResult } from '../../src/domain/diagnosis/next-step.js';
 import { type EvidenceId, evidenceId, ticketId } from '../../src/domain/ids.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
 import type { ProofSample } from '../../src/domain/ticket/proof.js';
@@ -129,7 +129,7 @@ export const belief = (
   because,
 });
 
-export const thought = (nextStep: NextStep, supported: boolean): Thought => ({
+export const thought = (nextStep: NextStep, supported: boolean): ReasonerResult => ({
   nextStep,
   hypotheses: [
     belief('process-dead', supported ? 'supported' : 'open', { confidence: 0.9, because: 'exit 137' }),

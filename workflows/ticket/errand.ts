@@ -1,4 +1,4 @@
-import type { Digest } from '../../src/domain/diagnosis/digest.js';
+import type { ReasonerInput } from '../../src/domain/diagnosis/digest.js';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import type { NextStep } from '../../src/domain/diagnosis/next-step.js';
 import { inMarkdown } from '../../src/domain/text/markdown.js';
@@ -10,7 +10,7 @@ import { type Measurement, measure } from './measure.js';
 import type { Inbox } from './messages.js';
 import { noteRemedy, proposeRemedy, tellRemedy, verifyRemedy } from './remedy.js';
 import type { TicketRun } from './run.js';
-import { spendWallTime, takeThought } from './turn.js';
+import { spendWallTime, applyReasonerResult } from './turn.js';
 
 /** What a run of an agent does in place of looking at a service; all else is as in any ticket. */
 export const ERRAND = {
@@ -79,12 +79,12 @@ async function explain(run: TicketRun): Promise<boolean> {
   run.happen({ type: 'turn', turn, run: opened.run });
   const thought = await orFailure(
     thinking.think.executeWithOptions({ summary: `turn ${turn}: think` }, [
-      { digest: digestOf(run), pictureSha: givenTo(run).sha256 },
+      { digest: buildReasonerInput(run), pictureSha: givenTo(run).sha256 },
     ]),
   );
   // The report stands without it.
   if (typeof thought === 'string') return true;
-  takeThought(run, thought);
+  applyReasonerResult(run, thought);
   const words = wordsOf(thought.nextStep);
   if (words === null) run.sendBack('conclusion', NOTHING_TO_ASK);
   else if (thought.model !== null) run.change({ explained: words });
@@ -124,7 +124,7 @@ function givenTo({ ticket }: TicketRun): Evidence {
   return given;
 }
 
-function digestOf(run: TicketRun): Digest {
+function buildReasonerInput(run: TicketRun): ReasonerInput {
   const { ticket } = run;
   const { subject, environment, turn, board, evidence, hints, refusals, agent, transcript } = ticket;
   return {

@@ -1,7 +1,7 @@
 import { patched } from '@temporalio/workflow';
 import { updateBoard } from '../../src/domain/diagnosis/board.js';
-import type { Digest, OtherTicket } from '../../src/domain/diagnosis/digest.js';
-import type { NextStep, Thought } from '../../src/domain/diagnosis/next-step.js';
+import type { ReasonerInput, OtherTicket } from '../../src/domain/diagnosis/digest.js';
+import type { NextStep, ReasonerResult } from '../../src/domain/diagnosis/next-step.js';
 import { stillStanding } from '../../src/domain/diagnosis/objection.js';
 import { noteWorld, whyStuck } from '../../src/domain/diagnosis/progress.js';
 import { type Call, callBytes } from '../../src/domain/diagnosis/query.js';
@@ -46,7 +46,7 @@ export async function turn(run: TicketRun, inbox: Inbox): Promise<void> {
     run.change({ symptomLog: markHandled(run.ticket, [...run.ticket.violations, ...picture.broken]) });
   const thought = await think(run, number, seen);
   if (typeof thought === 'string') return escalate(run, `thinking failed: ${thought}`);
-  takeThought(run, thought);
+  applyReasonerResult(run, thought);
   await carryOut(run, inbox, { step: thought.nextStep, seen });
 }
 
@@ -92,15 +92,15 @@ async function lookFirst(run: TicketRun, calls: readonly Call[]): Promise<void> 
     await lookAt(run, unasked, 'what is asked first about this');
 }
 
-async function think(run: TicketRun, number: number, seen: Seen): Promise<Thought | string> {
+async function think(run: TicketRun, number: number, seen: Seen): Promise<ReasonerResult | string> {
   return orFailure(
     thinking.think.executeWithOptions({ summary: `turn ${number}: think` }, [
-      { digest: digestOf(run, seen), pictureSha: seen.picture.evidence.sha256 },
+      { digest: buildReasonerInput(run, seen), pictureSha: seen.picture.evidence.sha256 },
     ]),
   );
 }
 
-function digestOf(run: TicketRun, { picture, others }: Seen): Digest {
+function buildReasonerInput(run: TicketRun, { picture, others }: Seen): ReasonerInput {
   const { ticket } = run;
   const seen = new Map([...ticket.violations, ...picture.broken].map((v) => [v.fingerprint, v]));
   const expects = expectedCause(ticket);
@@ -130,7 +130,7 @@ function digestOf(run: TicketRun, { picture, others }: Seen): Digest {
   };
 }
 
-export function takeThought(run: TicketRun, thought: Thought): void {
+export function applyReasonerResult(run: TicketRun, thought: ReasonerResult): void {
   const { ticket } = run;
   const known = new Set(ticket.evidence.map((e) => e.id));
   const { usage } = thought;

@@ -1,7 +1,7 @@
 import { canonical } from '../../../src/domain/canonical.js';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import { NOTHING_KNOWN } from '../../../src/domain/diagnosis/memory.js';
-import type { Thought } from '../../../src/domain/diagnosis/next-step.js';
+import type { ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
 import { type Call, callBytes, describeCall } from '../../../src/domain/diagnosis/query.js';
 import type { LeaseAnswer, LeaseRequest } from '../../../src/domain/dispatch/desk.js';
 import { type EvidenceId, instant } from '../../../src/domain/ids.js';
@@ -23,7 +23,7 @@ import { after, evidenceOf, hasRun, type RecordedActivity, resultOf, UNTOUCHED, 
 import type { RejudgeAsk, Rejudged } from './rejudge.js';
 import type { Replaced } from './replaced.js';
 import { payloadOf } from './stage.js';
-import { leadsTheSameWay, sameThought, type Thinker, wordsOf } from './thinker.js';
+import { leadsTheSameWay, isSameReasonerResult, type Thinker, wordsOf } from './thinker.js';
 
 export interface AnswersDeps {
   readonly facts: readonly RecordedActivity[];
@@ -112,7 +112,7 @@ class FromRecord {
   private find(asked: Asked, recorded: unknown): Found | Promise<Found> {
     switch (asked.name) {
       case 'think':
-        return this.think(asked, recorded as Thought | undefined);
+        return this.think(asked, recorded as ReasonerResult | undefined);
       case 'judge':
         return this.judge(asked, recorded as PolicyEvaluation | undefined);
       case 'lookAtPicture':
@@ -149,14 +149,14 @@ class FromRecord {
     }
   }
 
-  private async think({ input, turn }: Asked, recorded: Thought | undefined): Promise<Found> {
+  private async think({ input, turn }: Asked, recorded: ReasonerResult | undefined): Promise<Found> {
     const { digest } = input as Parameters<ThinkActivities['think']>[0];
     const isOther = digest.evidence.some(({ id }) => this.deps.replaced.has(id));
     const thinking = await this.deps.thinker.think(digest, isOther ? null : (recorded ?? null));
     if (!thinking.thought) return { missing: thinking.why };
     const { thought } = thinking;
     if (!recorded) return { value: thought };
-    if (sameThought(recorded, thought)) return { value: recorded };
+    if (isSameReasonerResult(recorded, thought)) return { value: recorded };
     if (leadsTheSameWay(recorded, thought)) return { value: thought };
     const divergence = { turn, what: 'what it thinks', recorded: wordsOf(recorded), now: wordsOf(thought) };
     return { value: thought, divergence };

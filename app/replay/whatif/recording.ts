@@ -1,4 +1,4 @@
-import type { Thought } from '../../../src/domain/diagnosis/next-step.js';
+import type { ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
 import type { ActRecord } from '../../../src/domain/dispatch/desk.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import { instant, ticketWorkflowId } from '../../../src/domain/ids.js';
@@ -59,7 +59,7 @@ export async function archivedRecording(
 export interface RecordedThinking {
   readonly activity: RecordedActivity;
   readonly input: Parameters<ThinkActivities['think']>[0];
-  readonly thought: Thought | null;
+  readonly thought: ReasonerResult | null;
 }
 
 export const thinkingIn = ({ facts }: Recording): RecordedThinking[] =>
@@ -68,7 +68,7 @@ export const thinkingIn = ({ facts }: Recording): RecordedThinking[] =>
     .map((activity) => ({
       activity,
       input: activity.input as RecordedThinking['input'],
-      thought: resultOf<Thought>(activity) ?? null,
+      thought: resultOf<ReasonerResult>(activity) ?? null,
     }));
 
 /** Returns the name of the last reasoner that produced a result in this recording, or `null` if none did. */

@@ -1,17 +1,17 @@
 import { canonical } from '../../../src/domain/canonical.js';
-import type { Digest } from '../../../src/domain/diagnosis/digest.js';
-import type { Thought } from '../../../src/domain/diagnosis/next-step.js';
+import type { ReasonerInput } from '../../../src/domain/diagnosis/digest.js';
+import type { ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
 import { type StepKey, sameStep, stepKey } from '../../../src/domain/ticket/step-key.js';
 import type { EvidenceStore } from '../../../src/evidence/store.js';
 import type { Reasoner } from '../../../src/reasoner/reasoner.js';
-import { type ThoughtAgain, thinkAgain } from '../think-again.js';
+import { type RerunResult, thinkAgain } from '../think-again.js';
 
 export interface ThinkerOptions {
   /**
    * Checks whether the reasoner would return this recorded result again for identical input. If so, the result is
    * reused at no cost.
    */
-  readonly stands: (recorded: Thought) => boolean;
+  readonly stands: (recorded: ReasonerResult) => boolean;
   /** `null` if no reasoner may be called. */
   readonly reasoner: Reasoner | null;
   readonly tries: number;
@@ -24,12 +24,12 @@ export interface ThinkerOptions {
  * there is one.
  */
 export interface Thinker {
-  think(digest: Digest, recorded: Thought | null): Promise<Thinking>;
+  think(digest: ReasonerInput, recorded: ReasonerResult | null): Promise<Thinking>;
   /** Total cost so far, in USD. */
   readonly spent: number;
 }
 
-export type Thinking = { readonly thought: Thought } | { readonly thought: null; readonly why: string };
+export type Thinking = { readonly thought: ReasonerResult } | { readonly thought: null; readonly why: string };
 
 export function createThinker({ stands, reasoner, ...deps }: ThinkerOptions): Thinker {
   let spent = 0;
@@ -48,25 +48,25 @@ export function createThinker({ stands, reasoner, ...deps }: ThinkerOptions): Th
 }
 
 /** Handles a cluster state recorded by an older version, which lacks fields that the current code reads. */
-function unreadable(error: unknown): ThoughtAgain {
+function unreadable(error: unknown): RerunResult {
   if (!(error instanceof TypeError)) throw error;
   return { thought: null, usd: 0, why: `what was recorded is of an older version (${error.message})` };
 }
 
 /** Compares only the next step and the hypotheses of two reasoner results, ignoring how they were produced. */
-export const sameThought = (a: Thought, b: Thought): boolean =>
+export const isSameReasonerResult = (a: ReasonerResult, b: ReasonerResult): boolean =>
   canonical([a.nextStep, a.hypotheses]) === canonical([b.nextStep, b.hypotheses]);
 
 /**
  * Checks whether two reasoner results lead to the same next step. Queries in a different order count as different,
  * because their evidence gets different IDs.
  */
-export function leadsTheSameWay(a: Thought, b: Thought): boolean {
+export function leadsTheSameWay(a: ReasonerResult, b: ReasonerResult): boolean {
   if (!sameStep(stepKey(a.nextStep), stepKey(b.nextStep))) return false;
   if (a.nextStep.kind !== 'look' || b.nextStep.kind !== 'look') return true;
   return canonical(a.nextStep.calls) === canonical(b.nextStep.calls);
 }
 
-export const wordsOf = ({ nextStep }: Thought): string => describe(stepKey(nextStep));
+export const wordsOf = ({ nextStep }: ReasonerResult): string => describe(stepKey(nextStep));
 
 const describe = ({ kind, target }: StepKey): string => `${kind} ${target}`;

@@ -8,7 +8,7 @@ import type { Hypothesis } from './hypothesis.js';
 import type { Recollection } from './memory.js';
 
 /** The reasoner's whole input for one turn. Evidence bodies are not included, and are fetched by ID and hash. */
-export interface Digest {
+export interface ReasonerInput {
   readonly ticket: TicketId;
   readonly subject: string;
   readonly environment: string;

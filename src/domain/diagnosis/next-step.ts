@@ -30,7 +30,7 @@ export type NextStep =
   | { readonly kind: 'escalate'; readonly why: string };
 
 /** The reasoner's result for one input. */
-export interface Thought {
+export interface ReasonerResult {
   readonly nextStep: NextStep;
   readonly hypotheses: readonly HypothesisUpdate[];
   readonly reasoner: string;

@@ -1,8 +1,8 @@
 import type Anthropic from '@anthropic-ai/sdk';
 import type { MessageParam } from '@anthropic-ai/sdk/resources/messages';
 import type { BudgetPort, Settlement } from '../../domain/budget/reservation.js';
-import type { Digest } from '../../domain/diagnosis/digest.js';
-import type { Thought } from '../../domain/diagnosis/next-step.js';
+import type { ReasonerInput } from '../../domain/diagnosis/digest.js';
+import type { ReasonerResult } from '../../domain/diagnosis/next-step.js';
 import type { EvidenceStore } from '../../evidence/store.js';
 import { StaleThinking } from '../model-failure.js';
 import type { Reasoner, ReasonerTools } from '../reasoner.js';
@@ -58,7 +58,7 @@ export function createClaude(deps: ClaudeDeps): Reasoner {
   return { name: deps.model, reason: (digest, tools) => reason(deps, redacted(digest, deps.redact), tools) };
 }
 
-async function reason(deps: ClaudeDeps, digest: Digest, tools: ReasonerTools): Promise<Thought> {
+async function reason(deps: ClaudeDeps, digest: ReasonerInput, tools: ReasonerTools): Promise<ReasonerResult> {
   const loaded = await loadTranscript(deps.evidence, digest.transcript);
   const { prompt, transcript } = await resumed(deps, loaded ?? EMPTY_TRANSCRIPT);
   const context = contextOf(digest, transcript, {
@@ -109,7 +109,7 @@ async function resumed(
 const READING_TOKENS = 16_000;
 
 interface Turn {
-  readonly digest: Digest;
+  readonly digest: ReasonerInput;
   readonly tools: ReasonerTools;
   readonly prompt: Prompt;
   readonly turns: readonly TranscriptTurn[];
@@ -156,7 +156,7 @@ function exchangeOf(deps: ClaudeDeps, { digest, tools, prompt, turns, opening }:
   });
 }
 
-function redacted(digest: Digest, mask: (text: string) => string): Digest {
+function redacted(digest: ReasonerInput, mask: (text: string) => string): ReasonerInput {
   return {
     ...digest,
     hints: digest.hints.map((hint) => ({ ...hint, text: mask(hint.text) })),

@@ -1,7 +1,7 @@
 import type { ContentBlockParam, MessageParam } from '@anthropic-ai/sdk/resources/messages';
-import type { Digest } from '../../domain/diagnosis/digest.js';
+import type { ReasonerInput } from '../../domain/diagnosis/digest.js';
 import { ModelFailure } from '../model-failure.js';
-import { DETAILS, type Detail, digestText } from './digest-text.js';
+import { DETAILS, type Detail, renderReasonerInput } from './digest-text.js';
 import type { Transcript, TranscriptTurn } from './transcript.js';
 
 export interface Context {
@@ -41,23 +41,23 @@ const SHARE_OF_FIRST = 0.5;
  *
  * Throws a final `ModelFailure` if even the shortest form does not fit.
  */
-export function contextOf(digest: Digest, transcript: Transcript, bounds: ContextBounds): Context {
+export function contextOf(digest: ReasonerInput, transcript: Transcript, bounds: ContextBounds): Context {
   const room = (bounds.contextTokens - bounds.reserveTokens) * BYTES_PER_TOKEN - bounds.prefixBytes;
   const { turns, open, seenUpTo } = transcript;
-  const text = digestText(digest, { detail: 'excerpts', seenUpTo });
+  const text = renderReasonerInput(digest, { detail: 'excerpts', seenUpTo });
   if (bytesOf(JSON.stringify(turns)) + bytesOf(text) <= room)
     return { turns, opening: openingOf(open.map(taken), text), note: null };
   return begunAnew(digest, turns, { room, contextTokens: bounds.contextTokens });
 }
 
 function begunAnew(
-  digest: Digest,
+  digest: ReasonerInput,
   turns: readonly TranscriptTurn[],
   { room, contextTokens }: { readonly room: number; readonly contextTokens: number },
 ): Context {
   const earlier = turns.length === 0 ? '' : `EARLIER TURNS, left out here: ${turns.map(tellTurn).join(', ')}.\n\n`;
   for (const detail of DETAILS) {
-    const text = `${earlier}${digestText(digest, { detail, seenUpTo: 0 })}`;
+    const text = `${earlier}${renderReasonerInput(digest, { detail, seenUpTo: 0 })}`;
     if (bytesOf(text) > (detail === 'cited' ? room : room * SHARE_OF_FIRST)) continue;
     const left = turns.map((turn) => ({ ...turn, messages: [] }));
     return { turns: left, opening: openingOf([], text), note: noteOf(turns, detail) };

@@ -1,5 +1,5 @@
 import { causeName } from '../../domain/diagnosis/cause.js';
-import type { Digest } from '../../domain/diagnosis/digest.js';
+import type { ReasonerInput } from '../../domain/diagnosis/digest.js';
 import type { Evidence } from '../../domain/diagnosis/evidence.js';
 import type { Hypothesis } from '../../domain/diagnosis/hypothesis.js';
 import { hitWords, recurrenceWords, settingWords } from '../../domain/diagnosis/memory.js';
@@ -29,7 +29,7 @@ export interface Telling {
  * Renders one turn's reasoner input as text. Medic's own text is plain, and output from other machines is marked as
  * untrusted.
  */
-export function digestText(digest: Digest, { detail, seenUpTo }: Telling): string {
+export function renderReasonerInput(digest: ReasonerInput, { detail, seenUpTo }: Telling): string {
   const { left } = digest;
   return [
     `TURN ${digest.turn} of ticket ${digest.ticket}, subject ${digest.subject}, environment ${digest.environment}, ${digest.at}`,
@@ -67,7 +67,7 @@ export function digestText(digest: Digest, { detail, seenUpTo }: Telling): strin
 const section = (title: string, lines: readonly string[]): string =>
   lines.length === 0 ? '' : [title, ...lines.map((line) => `- ${line}`)].join('\n');
 
-const violations = ({ violations: list }: Digest): string[] =>
+const violations = ({ violations: list }: ReasonerInput): string[] =>
   list.length === 0
     ? ['nothing']
     : list.map(({ severity, invariant, message, since }) => `${severity} ${invariant}: ${message} (since ${since})`);
@@ -77,7 +77,7 @@ const REOPENED = 'for a new or worse symptom. Earlier hypotheses were discarded,
 const REMEMBERED =
   'REMEMBERED by people and earlier tickets: no evidence. Ask first what could refute it; a cure that did not last needs another one';
 
-function remembered({ memory }: Digest): string[] {
+function remembered({ memory }: ReasonerInput): string[] {
   if (!memory) return [];
   const { hits, recurring, settings } = memory;
   return [
@@ -95,10 +95,10 @@ function tellHypothesis(hypothesis: Hypothesis): string {
 
 const list = (ids: readonly string[]): string => (ids.length === 0 ? '-' : ids.join(' '));
 
-const tellProposal = ({ number, title, cause, ruling, end, note }: Digest['proposals'][number]): string =>
+const tellProposal = ({ number, title, cause, ruling, end, note }: ReasonerInput['proposals'][number]): string =>
   `#${number} ${title} (${causeName(cause)}): policy decision ${ruling ?? 'none yet'}, ${end ?? 'open'}${note ? `, ${note}` : ''}${end === 'expired' ? '; it may be proposed again' : ''}`;
 
-function evidenceLines(digest: Digest, detail: Detail): string[] {
+function evidenceLines(digest: ReasonerInput, detail: Detail): string[] {
   const looks = digest.evidence.filter(({ call }) => call !== null);
   if (detail !== 'cited') return looks.map(tellEvidence);
   const cited = new Set(digest.board.flatMap((h) => [...h.for, ...h.against]));

@@ -1,5 +1,5 @@
 import { mayReturn } from '../../domain/diagnosis/board.js';
-import type { Digest } from '../../domain/diagnosis/digest.js';
+import type { ReasonerInput } from '../../domain/diagnosis/digest.js';
 import type { NextStep } from '../../domain/diagnosis/next-step.js';
 import { isWhole } from '../../domain/monitor/violation.js';
 import type { HealthCheck } from '../../subject/protocol.js';
@@ -8,7 +8,7 @@ import { hasActed } from './has-acted.js';
 import { lookAgain } from './looks.js';
 
 export interface Calm<P> {
-  readonly digest: Digest;
+  readonly digest: ReasonerInput;
   readonly checks: readonly HealthCheck<P>[];
   readonly picture: P;
 }

@@ -1,6 +1,6 @@
 import type { NamedAlternative } from '../../domain/approval/proposal.js';
 import { causeName } from '../../domain/diagnosis/cause.js';
-import type { Digest, PastProposal } from '../../domain/diagnosis/digest.js';
+import type { ReasonerInput, PastProposal } from '../../domain/diagnosis/digest.js';
 import type { NextStep } from '../../domain/diagnosis/next-step.js';
 import { callBytes } from '../../domain/diagnosis/query.js';
 import { between, type EvidenceId, type Target } from '../../domain/ids.js';
@@ -9,7 +9,7 @@ import type { Board, ScoredCause } from './board.js';
 import { hasTurnsToSpare, lookAgain } from './looks.js';
 
 export interface Decision<P> {
-  readonly digest: Digest;
+  readonly digest: ReasonerInput;
   readonly board: Board<P>;
   /** The target that the rule matched. */
   readonly target: Target;
@@ -55,7 +55,7 @@ function withoutCause<P>({ digest, board, target }: Omit<Decision<P>, 'playbooks
  * If a plan was returned because of an open hypothesis, reruns its queries before proposing again, since the results
  * may have changed.
  */
-function askWhatWasMissing<P>(digest: Digest, board: Board<P>): NextStep | null {
+function askWhatWasMissing<P>(digest: ReasonerInput, board: Board<P>): NextStep | null {
   const { end, note } = digest.proposals.at(-1) ?? {};
   const doubt = board.find((one) => one.assessment.status === 'open' && note?.includes(nameOf(one)));
   if (end !== 'returned' || !doubt || isFresh(digest, doubt)) return null;
@@ -63,7 +63,7 @@ function askWhatWasMissing<P>(digest: Digest, board: Board<P>): NextStep | null 
 }
 
 /** Checks whether a candidate's queries ran in the previous turn. */
-function isFresh<P>({ evidence, picture }: Digest, { suspect }: ScoredCause<P>): boolean {
+function isFresh<P>({ evidence, picture }: ReasonerInput, { suspect }: ScoredCause<P>): boolean {
   const calls = new Set(suspect.looks.map(callBytes));
   const answer = evidence.findLastIndex(({ call }) => call !== null && calls.has(callBytes(call)));
   const before = evidence.findLastIndex(({ id, call }) => call === null && id !== picture.evidence);
@@ -105,7 +105,7 @@ function propose<P>({ digest, board, leading, cure }: Proposing<P>): NextStep {
 }
 
 /** Returns the first answered query that the assessment cites. */
-function testOf<P>({ evidence }: Digest, { assessment }: ScoredCause<P>): EvidenceId | null {
+function testOf<P>({ evidence }: ReasonerInput, { assessment }: ScoredCause<P>): EvidenceId | null {
   const looks = new Set(evidence.filter(({ call, exit }) => call !== null && exit !== null).map(({ id }) => id));
   return [...assessment.for, ...assessment.against].find((id) => looks.has(id)) ?? null;
 }
@@ -120,7 +120,7 @@ function alternativeOf<P>(board: Board<P>, leading: ScoredCause<P>): NamedAltern
 }
 
 interface Concluding<P> {
-  readonly digest: Digest;
+  readonly digest: ReasonerInput;
   readonly leading: ScoredCause<P>;
   readonly ending: Ending;
 }
@@ -149,7 +149,7 @@ function conclude<P>({ digest, leading, ending }: Concluding<P>): NextStep {
 }
 
 /** Returns the reason not to propose the repair (again), or `null` if there is none. */
-function obstacleOf<P>(digest: Digest, { suspect: { cause } }: ScoredCause<P>): string | null {
+function obstacleOf<P>(digest: ReasonerInput, { suspect: { cause } }: ScoredCause<P>): string | null {
   const tried = digest.proposals.filter((past) => causeName(past.cause) === causeName(cause));
   const settled = tried.map(whyNotAgain).find((why) => why !== null);
   if (settled) return settled;
@@ -187,7 +187,7 @@ function whyNotAgain({ number, by, end, note }: PastProposal): string | null {
   }
 }
 
-const timesSentBack = ({ sentBack, refusals }: Digest): number => sentBack ?? refusals.length;
+const timesSentBack = ({ sentBack, refusals }: ReasonerInput): number => sentBack ?? refusals.length;
 
 /** Builds an escalation. The ticket's hypotheses show what was ruled out and what is still open. */
 const escalate = (why: string): NextStep => ({ kind: 'escalate', why });

@@ -1,4 +1,4 @@
-import type { Digest } from '../../domain/diagnosis/digest.js';
+import type { ReasonerInput } from '../../domain/diagnosis/digest.js';
 import type { Evidence } from '../../domain/diagnosis/evidence.js';
 import { type Call, callBytes } from '../../domain/diagnosis/query.js';
 import { between } from '../../domain/ids.js';
@@ -12,7 +12,7 @@ import type { ReasonerTools } from '../reasoner.js';
 export const FRESH_FOR_MS = 30_000;
 
 export interface Gathering<P> {
-  readonly digest: Digest;
+  readonly digest: ReasonerInput;
   readonly picture: P;
   readonly calls: readonly Call[];
   readonly body: ReasonerTools['body'];
@@ -29,12 +29,12 @@ export async function gatherFacts<P>({ digest, picture, calls, body }: Gathering
 }
 
 /** Returns the newest fresh evidence for a call. A missing response also counts as evidence. */
-export function latestAnswer(digest: Digest, call: Call): Evidence | null {
+export function latestAnswer(digest: ReasonerInput, call: Call): Evidence | null {
   return asked(digest, call).at(-1) ?? null;
 }
 
 /** Returns all fresh evidence for a call, newest last. */
-export function asked({ evidence, at, reopenedAt = '' }: Digest, call: Call): readonly Evidence[] {
+export function asked({ evidence, at, reopenedAt = '' }: ReasonerInput, call: Call): readonly Evidence[] {
   const bytes = callBytes(call);
   return evidence.filter(
     (one) =>

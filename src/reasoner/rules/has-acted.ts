@@ -1,5 +1,5 @@
-import type { Digest } from '../../domain/diagnosis/digest.js';
+import type { ReasonerInput } from '../../domain/diagnosis/digest.js';
 
 /** Checks whether any plan ran in this ticket. If so, a recovery cannot be assumed to be spontaneous. */
-export const hasActed = ({ proposals }: Digest): boolean =>
+export const hasActed = ({ proposals }: ReasonerInput): boolean =>
   proposals.some(({ end }) => end === 'ran' || end === 'undone');

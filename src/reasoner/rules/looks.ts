@@ -1,4 +1,4 @@
-import type { Digest } from '../../domain/diagnosis/digest.js';
+import type { ReasonerInput } from '../../domain/diagnosis/digest.js';
 import { isNotAvailable } from '../../domain/diagnosis/evidence.js';
 import { MAX_CALLS_PER_LOOK, type NextStep } from '../../domain/diagnosis/next-step.js';
 import { type Call, callBytes } from '../../domain/diagnosis/query.js';
@@ -17,10 +17,10 @@ const TRIES = 2;
 /** Turns reserved for finishing the ticket, which are not spent on waiting. */
 const TURNS_IN_RESERVE = 3;
 
-export const hasTurnsToSpare = ({ left }: Digest): boolean => left.turns > TURNS_IN_RESERVE;
+export const hasTurnsToSpare = ({ left }: ReasonerInput): boolean => left.turns > TURNS_IN_RESERVE;
 
 /** Returns the queries to run now or a wait, or `null` if there is nothing more to observe. */
-export function nextLooks<P>({ digest, board }: { digest: Digest; board: Board<P> }): NextStep | null {
+export function nextLooks<P>({ digest, board }: { digest: ReasonerInput; board: Board<P> }): NextStep | null {
   const calls = looksOf(board.map(({ suspect }) => suspect));
   const missing = calls.filter((call) => isMissing(digest, call));
   if (missing.length > 0) return look(missing, `to tell apart: ${claims(board)}`);
@@ -41,13 +41,13 @@ function waitingForReturn<P>(board: Board<P>): NextStep | null {
 }
 
 /** Reruns the queries if nothing is violated any more but some checks are still unknown. */
-function waitingForFacts(digest: Digest, calls: readonly Call[]): NextStep | null {
+function waitingForFacts(digest: ReasonerInput, calls: readonly Call[]): NextStep | null {
   if (digest.violations.length > 0 || hasActed(digest) || calls.length === 0) return null;
   return look(calls, 'nothing is violated in the cluster state, but not everything could be judged');
 }
 
 /** Reruns one candidate's queries. Returns `null` if the remaining turns are reserved for finishing the ticket. */
-export function lookAgain<P>(digest: Digest, suspect: CandidateCause<P>, why: string): NextStep | null {
+export function lookAgain<P>(digest: ReasonerInput, suspect: CandidateCause<P>, why: string): NextStep | null {
   return hasTurnsToSpare(digest) && suspect.looks.length > 0 ? look(suspect.looks, why) : null;
 }
 
@@ -58,7 +58,7 @@ function waitingForTime<P>(board: Board<P>): NextStep | null {
   return look(looksOf(early.map(({ suspect }) => suspect)), `too early to tell: ${why}`);
 }
 
-function isMissing(digest: Digest, call: Call): boolean {
+function isMissing(digest: ReasonerInput, call: Call): boolean {
   const answers = asked(digest, call);
   if (answers.some(({ failure }) => isNotAvailable(failure))) return false;
   if (call.kind === 'shell' && answers.length < TRIES) return answers.every(({ exit }) => exit === null);

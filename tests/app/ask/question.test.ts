@@ -4,7 +4,7 @@ import type { Inquiry } from '../../../app/ask/inquiry.js';
 import { answerQuestion } from '../../../app/ask/question.js';
 import { supposed, targetIn } from '../../../app/ask/supposed.js';
 import { answerSections } from '../../../app/cli/answer-sections.js';
-import type { Thought } from '../../../src/domain/diagnosis/next-step.js';
+import type { ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { evidenceId, ticketId } from '../../../src/domain/ids.js';
 import { describeEvidence } from '../../../src/evidence/describe.js';
@@ -106,7 +106,7 @@ describe('a question', () => {
   });
 
   it('is answered in the words of a model that was asked', async () => {
-    const thought = { reasoner: 'claude', hypotheses: [], usage: { usd: 0.01 } } as unknown as Thought;
+    const thought = { reasoner: 'claude', hypotheses: [], usage: { usd: 0.01 } } as unknown as ReasonerResult;
     const asked: string[] = [];
     const think: Inquiry['think'] = async ({ hints }) => {
       asked.push(hints[0]?.text ?? '');
@@ -126,7 +126,7 @@ describe('a question about restarting a node while another store is dead', () =>
       hypotheses: [],
       usage: { usd: 0 },
       nextStep: { kind: 'escalate', why: 'Go ahead.' },
-    }) as unknown as Thought;
+    }) as unknown as ReasonerResult;
 
   it.each([
     ['the rules', undefined],

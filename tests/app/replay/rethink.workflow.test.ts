@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { parseHistory } from '../../../app/client/history.js';
-import { recordedThoughts } from '../../../app/replay/recorded-thoughts.js';
+import { extractRecordedTurns } from '../../../app/replay/recorded-thoughts.js';
 import { rethink } from '../../../app/replay/rethink.js';
 import type { NextStep } from '../../../src/domain/diagnosis/next-step.js';
 import { ModelFailure } from '../../../src/reasoner/model-failure.js';
@@ -12,7 +12,7 @@ import { claudeOn, memoryStore, openBudget, paid } from '../../src/reasoner/clau
 import { calls, says as says_, serveMessagesApi } from '../../support/messages-api.js';
 
 const NAME = 'worker-killed-at-the-gate.json';
-const turns = recordedThoughts(
+const turns = extractRecordedTurns(
   parseHistory(readFileSync(join(packageRoot(), 'tests', 'histories', NAME), 'utf8'), NAME),
 );
 const [first, second] = turns;

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { contentFiles } from '../../../app/config/content.js';
 import { openAgentReasoners } from '../../../app/worker/agent-reasoners.js';
 import { examineRuns } from '../../../src/agents/ci-health/examine.js';
-import type { Digest } from '../../../src/domain/diagnosis/digest.js';
+import type { ReasonerInput } from '../../../src/domain/diagnosis/digest.js';
 import { evidenceId, instant, ticketId } from '../../../src/domain/ids.js';
 import { describeEvidence } from '../../../src/evidence/describe.js';
 import { memoryStore, openBudget } from '../../src/reasoner/claude/room.js';
@@ -38,7 +38,7 @@ async function explained(budget: ReturnType<typeof openBudget>) {
     { id: evidenceId(2), at, host: 'ci-health', call, exit: 0, durationMs: 1, body: JSON.stringify(report, null, 2) },
     { store: evidence, known: [] },
   );
-  const digest: Digest = {
+  const digest: ReasonerInput = {
     ...{
       ticket: ticketId('ci-health', 1),
       subject: 'ci-health',

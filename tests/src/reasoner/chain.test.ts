@@ -1,12 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Thought } from '../../../src/domain/diagnosis/next-step.js';
+import type { ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
 import { createChain, type Rest } from '../../../src/reasoner/chain.js';
 import { BudgetRefusal, ModelFailure } from '../../../src/reasoner/model-failure.js';
 import type { Attempt, Reasoner } from '../../../src/reasoner/reasoner.js';
 import { firstAttempt } from '../../support/first-attempt.js';
 import { digest, paid, think } from './claude/room.js';
 
-const thought = (reasoner: string): Thought => ({
+const thought = (reasoner: string): ReasonerResult => ({
   nextStep: { kind: 'ask', question: 'well?' },
   hypotheses: [],
   reasoner,
@@ -17,8 +17,8 @@ const thought = (reasoner: string): Thought => ({
 });
 
 interface Stage {
-  readonly first?: (attempt: Attempt) => Thought;
-  readonly spare?: (attempt: Attempt) => Thought;
+  readonly first?: (attempt: Attempt) => ReasonerResult;
+  readonly spare?: (attempt: Attempt) => ReasonerResult;
 }
 
 /** A chain of two models and rules; what a model does is up to the test. */
@@ -26,7 +26,7 @@ function stage({ first, spare }: Stage = {}) {
   const asked: string[] = [];
   const clock = { now: 0 };
   const resting = new Map<string, Rest>();
-  const model = (name: string, does?: (attempt: Attempt) => Thought): Reasoner => ({
+  const model = (name: string, does?: (attempt: Attempt) => ReasonerResult): Reasoner => ({
     name,
     async reason(_digest, { attempt }) {
       asked.push(name);

@@ -1,12 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Digest } from '../../../src/domain/diagnosis/digest.js';
-import type { Thought } from '../../../src/domain/diagnosis/next-step.js';
+import type { ReasonerInput } from '../../../src/domain/diagnosis/digest.js';
+import type { ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import { ticketId } from '../../../src/domain/ids.js';
 import { createRecordedReasoner } from '../../../src/reasoner/recorded.js';
 import { firstAttempt } from '../../support/first-attempt.js';
 
-const thought: Thought = {
+const thought: ReasonerResult = {
   nextStep: { kind: 'escalate', why: 'a person has to look' },
   hypotheses: [],
   reasoner: 'rules',
@@ -15,7 +15,7 @@ const thought: Thought = {
   promptSha: 'abc',
   usage: { inputTokens: 0, outputTokens: 0, usd: 0 },
 };
-const at = (turn: number) => ({ ticket: ticketId('tikv', 4), turn }) as Digest;
+const at = (turn: number) => ({ ticket: ticketId('tikv', 4), turn }) as ReasonerInput;
 const tools = {
   body: async () => {
     throw new Error('the recorded reasoner reads no evidence');

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Digest } from '../../../src/domain/diagnosis/digest.js';
+import type { ReasonerInput } from '../../../src/domain/diagnosis/digest.js';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { MedicError } from '../../../src/domain/errors.js';
@@ -95,7 +95,7 @@ const answered = (index: number, call: Call, changes: Partial<Evidence> = {}): E
 
 const ALL_ASKED = [answered(2, look('ask')), answered(3, look('ask burnt')), answered(4, look('ask unplugged'))];
 
-function digest(changes: Partial<Digest> = {}): Digest {
+function digest(changes: Partial<ReasonerInput> = {}): ReasonerInput {
   return {
     ticket: ticketId('lamps', 1),
     subject: 'lamps',
@@ -119,7 +119,7 @@ function digest(changes: Partial<Digest> = {}): Digest {
   };
 }
 
-function think(reasoner: ReturnType<typeof engine>, given: Digest, picture: Lamps = { lit: 'some' }) {
+function think(reasoner: ReturnType<typeof engine>, given: ReasonerInput, picture: Lamps = { lit: 'some' }) {
   const body = async (id: EvidenceId) => {
     if (id === PICTURE) return JSON.stringify(picture);
     if (given.evidence.some((one) => one.id === id)) return 'text';
@@ -128,7 +128,7 @@ function think(reasoner: ReturnType<typeof engine>, given: Digest, picture: Lamp
   return reasoner.reason(given, { body, attempt: firstAttempt() });
 }
 
-const next = async (reasoner: ReturnType<typeof engine>, given: Digest, picture?: Lamps) =>
+const next = async (reasoner: ReturnType<typeof engine>, given: ReasonerInput, picture?: Lamps) =>
   (await think(reasoner, given, picture)).nextStep;
 
 describe('the rules reasoner looks before it says anything', () => {

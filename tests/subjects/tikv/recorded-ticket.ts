@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { unknownIn } from '../../../activities/health.js';
 import type { Moment } from '../../../bench/recordings/pictures.js';
-import type { Digest, PastProposal } from '../../../src/domain/diagnosis/digest.js';
+import type { ReasonerInput, PastProposal } from '../../../src/domain/diagnosis/digest.js';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
-import type { NextStep, Thought } from '../../../src/domain/diagnosis/next-step.js';
+import type { NextStep, ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
 import { NOTHING_NOTED, noteLook, noteWorld } from '../../../src/domain/diagnosis/progress.js';
 import { type Call, callBytes, describeCall } from '../../../src/domain/diagnosis/query.js';
 import { type EvidenceId, evidenceId, instant, ticketId } from '../../../src/domain/ids.js';
@@ -63,7 +63,7 @@ const ANSWERED = TIKV.invariants.filter(({ name }) => name !== 'orders-as-shippe
 /** How an investigation ended. */
 export interface Story {
   readonly steps: readonly NextStep[];
-  readonly last: Thought;
+  readonly last: ReasonerResult;
   /** Seconds since the fault when it ended. */
   readonly endedAt: number;
   readonly calls: readonly string[];
@@ -144,7 +144,7 @@ interface Sight {
   readonly proposals: readonly PastProposal[];
 }
 
-function digestOf({ turn, picture, pictureId, filed, evidence, proposals }: Sight): Digest {
+function digestOf({ turn, picture, pictureId, filed, evidence, proposals }: Sight): ReasonerInput {
   const targets = new Set(filed.violations.map(({ target }) => target));
   return {
     ticket: ticketId('tikv', 1),

@@ -5,7 +5,7 @@ import type { RightEnd } from '../../../chaos/protocol.js';
 import { upstreamMissing, whatIsMissing } from '../../../src/domain/approval/judgement.js';
 import { leading, updateBoard } from '../../../src/domain/diagnosis/board.js';
 import { weighConclusion } from '../../../src/domain/diagnosis/conclusion.js';
-import type { Digest, PastProposal } from '../../../src/domain/diagnosis/digest.js';
+import type { ReasonerInput, PastProposal } from '../../../src/domain/diagnosis/digest.js';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import type { Hypothesis } from '../../../src/domain/diagnosis/hypothesis.js';
 import type { NextStep } from '../../../src/domain/diagnosis/next-step.js';
@@ -79,7 +79,7 @@ export async function simulate(scene: Scene, origin: string): Promise<SimulatedE
     const pictureId = await add(null, { exit: 0, body: JSON.stringify(picture) });
     if (turn === 1)
       for (const call of TIKV.firstLooks?.(violations, picture) ?? []) await add(call, answerTo(call, picture));
-    const digest: Digest = {
+    const digest: ReasonerInput = {
       ...{
         ticket: ticketId('tikv', 1),
         subject: 'tikv',

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { HypothesisUpdate } from '../../../src/domain/diagnosis/hypothesis.js';
-import type { NextStep, Thought } from '../../../src/domain/diagnosis/next-step.js';
+import type { NextStep, ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
 import type { TimelineEvent } from '../../../src/domain/ticket/trail.js';
 import { MESSAGES, QUERIES } from '../../../workflows/contract.js';
 import { withTemporal } from '../../support/temporal.js';
@@ -12,7 +12,7 @@ const temporal = withTemporal();
 
 const returned = (events: readonly TimelineEvent[]) =>
   events.flatMap((e) => (e.type === 'returned' ? e.missing.map((words) => `${e.about ?? 'proposal'}: ${words}`) : []));
-const thinks = (nextStep: NextStep, ...hypotheses: readonly HypothesisUpdate[]): Thought => ({
+const thinks = (nextStep: NextStep, ...hypotheses: readonly HypothesisUpdate[]): ReasonerResult => ({
   ...thought(nextStep, true),
   hypotheses,
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Digest } from '../../../src/domain/diagnosis/digest.js';
+import type { ReasonerInput } from '../../../src/domain/diagnosis/digest.js';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
 import type { TicketNotice } from '../../../workflows/activity-contract.js';
 import { LISTED, MESSAGES, type TicketInput } from '../../../workflows/contract.js';
@@ -18,7 +18,7 @@ const DEAD: Violation = { ...violation('store-reachable'), severity: 'high', pri
 function slowStore({ escalates, filing }: { escalates: boolean; filing?: Partial<TicketInput['filing']> }) {
   const counts = noCounts();
   const notices: TicketNotice[] = [];
-  const digests: Digest[] = [];
+  const digests: ReasonerInput[] = [];
   const activities = activityDoubles(counts, { ruling: 'needs-approval' });
   const { lookAtPicture, think } = activities;
   activities.notify = async (notice) => void notices.push(notice);

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { Thought } from '../../../../src/domain/diagnosis/next-step.js';
+import type { ReasonerResult } from '../../../../src/domain/diagnosis/next-step.js';
 import type { ClaudeDeps } from '../../../../src/reasoner/claude/claude.js';
 import { promptOf } from '../../../../src/reasoner/claude/prompt.js';
 import { type AskedOfModel, type MessagesApi, says, serveMessagesApi } from '../../../support/messages-api.js';
@@ -15,7 +15,7 @@ beforeEach(async () => {
 });
 afterEach(() => api.close());
 
-const turn = (number: number, before: Pick<Thought, 'transcript'> | null, changes: Partial<ClaudeDeps> = {}) =>
+const turn = (number: number, before: Pick<ReasonerResult, 'transcript'> | null, changes: Partial<ClaudeDeps> = {}) =>
   think(
     claudeOn({ api, changes: { evidence, ...changes } }),
     digest({ turn: number, transcript: before?.transcript ?? null }),
@@ -97,7 +97,7 @@ describe('a conversation', () => {
         [{ from: '2026-01-01', input: 1, output: 1, cacheWrite: 1, cacheRead: 1 }],
       ]),
     );
-    let before: Thought | null = null;
+    let before: ReasonerResult | null = null;
     const order = [
       'claude-sonnet-5-5',
       'claude-sonnet-5',

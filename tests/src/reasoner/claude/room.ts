@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import Anthropic from '@anthropic-ai/sdk';
 import type { Agent } from '../../../../src/domain/agents/agent.js';
 import type { BudgetPort, Reservation, Settlement } from '../../../../src/domain/budget/reservation.js';
-import type { Digest } from '../../../../src/domain/diagnosis/digest.js';
+import type { ReasonerInput } from '../../../../src/domain/diagnosis/digest.js';
 import type { Evidence } from '../../../../src/domain/diagnosis/evidence.js';
 import type { Hypothesis } from '../../../../src/domain/diagnosis/hypothesis.js';
 import type { ModelCall } from '../../../../src/domain/diagnosis/next-step.js';
@@ -163,7 +163,7 @@ export const hypothesis = (n: number, changes: Partial<Hypothesis> = {}): Hypoth
   ...changes,
 });
 
-export function digest(changes: Partial<Digest> = {}): Digest {
+export function digest(changes: Partial<ReasonerInput> = {}): ReasonerInput {
   return {
     ticket: ticketId('lamps', 7),
     subject: 'lamps',
@@ -190,7 +190,7 @@ export function digest(changes: Partial<Digest> = {}): Digest {
 /** Asks the reasoner for one turn; bodies of evidence are `line 1` to `line 40` with their id. */
 export const think = (
   reasoner: Reasoner,
-  given: Digest = digest(),
+  given: ReasonerInput = digest(),
   { attempt = firstAttempt(), signal }: { readonly attempt?: Attempt; readonly signal?: AbortSignal } = {},
 ) =>
   reasoner.reason(given, {
