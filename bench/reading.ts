@@ -4,7 +4,7 @@ import { availableParallelism, loadavg, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs, promisify } from 'node:util';
-import { startErrand } from '../app/agents/errand.js';
+import { startAgentRun } from '../app/agents/errand.js';
 import { parseSubject } from '../app/config/subject.js';
 import { bringUpFleet, type RunningFleet } from '../app/instance/bring-up-fleet.js';
 import { DEFAULT_WAITS } from '../app/worker/settings.js';
@@ -94,7 +94,7 @@ function subjectAt(endpoint: string, id: number) {
 }
 
 async function openOne({ client, home }: RunningFleet, number: number): Promise<void> {
-  await startErrand(
+  await startAgentRun(
     {
       ...{ client, evidence: createFileStore({ home }), secrets: [], now: Date.now },
       nextNumber: async () => number,

@@ -11,7 +11,7 @@ export interface ChaosLab<L extends Lab = Lab> {
 }
 
 /** Selects a fault's target. `seeded` picks the same node given the same seed and running nodes. */
-export type TargetWish =
+export type TargetSelector =
   | { readonly pick: 'named'; readonly name: string }
   | { readonly pick: 'most-leaders' }
   | { readonly pick: 'seeded'; readonly seed: number };
@@ -93,7 +93,7 @@ export interface Fault<Detail = unknown, L extends Lab = Lab> {
    */
   inject(options: {
     lab: ChaosLab<L>;
-    target: TargetWish;
+    target: TargetSelector;
     record: (injection: Injection<Detail>) => void;
   }): Promise<Injection<Detail>>;
   /** Waits briefly for the fault to take effect. */

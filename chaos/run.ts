@@ -3,13 +3,13 @@ import { faultOf, findFault } from './faults.js';
 import type { ChaosJournal } from './journal.js';
 import { typeOfLab } from './labs.js';
 import { openOwnLab } from './own-lab.js';
-import type { Confirmation, Healing, Injection, TargetWish } from './protocol.js';
+import type { Confirmation, Healing, Injection, TargetSelector } from './protocol.js';
 
 /** The fault to inject, the lab and target to inject it into, and the journal that records it. */
 export interface InjectRequest {
   readonly fault: string;
   readonly labDir: string;
-  readonly target: TargetWish;
+  readonly target: TargetSelector;
   readonly journal: ChaosJournal;
 }
 

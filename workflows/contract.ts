@@ -18,7 +18,7 @@ import type { Instant, ProposalId, TicketId } from '../src/domain/ids.js';
 import type { Report, Violation } from '../src/domain/monitor/violation.js';
 import type { Notification } from '../src/domain/ticket/notification.js';
 import type { ProofRule } from '../src/domain/ticket/proof.js';
-import type { Admission, CarriedTicket, Errand, Filing, Taken, Ticket } from '../src/domain/ticket/ticket.js';
+import type { Admission, CarriedTicket, AgentRun, Filing, Taken, Ticket } from '../src/domain/ticket/ticket.js';
 import type { TimelineEvent } from '../src/domain/ticket/trail.js';
 import type { Moment, Rung } from '../src/domain/ticket/waits.js';
 
@@ -78,7 +78,7 @@ export interface TicketInput {
   readonly admission: Admission;
   readonly times: TicketTimes;
   /** An agent examines what it was given. Absent: this is an incident of a service. */
-  readonly errand?: Errand;
+  readonly errand?: AgentRun;
   /** State carried through continue-as-new. */
   readonly carried?: { readonly v: 1; readonly ticket: CarriedTicket };
 }

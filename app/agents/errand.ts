@@ -10,7 +10,7 @@ import { queues, type TicketInput, type TicketTimes, WORKFLOWS } from '../../wor
 import { ticketStart } from '../../workflows/ticket-start.js';
 import { TASK_QUEUE } from '../instance/start-worker.js';
 
-export interface ErrandDeps {
+export interface AgentRunDeps {
   readonly client: Client;
   readonly evidence: EvidenceStore;
   /** Values to mask wherever they appear. */
@@ -33,7 +33,7 @@ export interface Asked {
 }
 
 /** Starts an agent run as its own ticket, such as `ci-health/7`. */
-export async function startErrand(deps: ErrandDeps, asked: Asked): Promise<TicketId> {
+export async function startAgentRun(deps: AgentRunDeps, asked: Asked): Promise<TicketId> {
   const [given, waits] = await Promise.all([keep(deps, asked), deps.waits()]);
   const { name } = asked.agent;
   for (let number = await deps.nextNumber(name); ; number += 1) {
@@ -42,7 +42,7 @@ export async function startErrand(deps: ErrandDeps, asked: Asked): Promise<Ticke
   }
 }
 
-async function keep({ evidence, secrets, now }: ErrandDeps, { material, title }: Asked): Promise<Violation['kept']> {
+async function keep({ evidence, secrets, now }: AgentRunDeps, { material, title }: Asked): Promise<Violation['kept']> {
   const stored = await evidence.put(pack(withoutSecrets(material, { known: secrets })));
   return {
     ...{ at: instant(now()), host: 'given', call: null, exit: 0, durationMs: 0, line: oneLine(title, 200) },
@@ -53,7 +53,7 @@ async function keep({ evidence, secrets, now }: ErrandDeps, { material, title }:
 interface Filed {
   readonly id: TicketId;
   readonly given: Violation['kept'];
-  readonly waits: Awaited<ReturnType<ErrandDeps['waits']>>;
+  readonly waits: Awaited<ReturnType<AgentRunDeps['waits']>>;
   readonly at: Instant;
 }
 

@@ -14,7 +14,7 @@ import { createArchive } from '../../src/evidence/archive.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
 import { ownSecrets } from '../../src/evidence/own-secrets.js';
 import { loadAgents } from '../agents/agents.js';
-import { startErrand } from '../agents/errand.js';
+import { startAgentRun } from '../agents/errand.js';
 import { agentsFolder } from '../config/content.js';
 import { DEFAULT_WAITS } from '../worker/settings.js';
 import { EXIT } from './exit-codes.js';
@@ -100,7 +100,7 @@ async function asTicket(
     },
   };
   const agent = await loadAgent(join(agentsFolder(), `${name}.md`));
-  const ticket = await startErrand(deps, { agent, material, title: titleOf(material), askedBy: by });
+  const ticket = await startAgentRun(deps, { agent, material, title: titleOf(material), askedBy: by });
   // The ticket is escalated immediately if the agent's tools fail.
   const tellWait = (event: TimelineEvent) => {
     if (event.type === 'waited')

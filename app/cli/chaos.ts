@@ -6,7 +6,7 @@ import type { LaunchedLab } from '../../chaos/lab.js';
 import type { LabSubjectType } from '../../chaos/lab-type.js';
 import { labTypeNamed } from '../../chaos/labs.js';
 import { type MatrixRow, missingOf, hasRowPassed, runMatrix } from '../../chaos/matrix.js';
-import type { TargetWish } from '../../chaos/protocol.js';
+import type { TargetSelector } from '../../chaos/protocol.js';
 import { healInjection, injectFault } from '../../chaos/run.js';
 import { EXIT } from './exit-codes.js';
 import { labDirOf, machinesDir } from './lab-dir.js';
@@ -52,7 +52,7 @@ export async function inject(
   const { injection, confirmation } = await injectFault({
     fault,
     labDir: (options.machines ? machinesDir : labDirOf)(options.home),
-    target: wishOf(options),
+    target: toTargetSelector(options),
     journal: journalOf(options.home),
   });
   if (options.json) printJson(screen, 'injection', { injection, confirmation });
@@ -60,7 +60,7 @@ export async function inject(
   return EXIT.ok;
 }
 
-export function wishOf({ target, seed }: { readonly target?: string; readonly seed?: number }): TargetWish {
+export function toTargetSelector({ target, seed }: { readonly target?: string; readonly seed?: number }): TargetSelector {
   if (target !== undefined) return { pick: 'named', name: target };
   return seed === undefined ? { pick: 'most-leaders' } : { pick: 'seeded', seed };
 }

@@ -9,12 +9,12 @@ import type { WorkerSettings } from '../worker/settings.js';
 import { tellChildEvent } from './child-events.js';
 import type { Say } from './demo-lines.js';
 import { machinesDir } from './lab-dir.js';
-import { type MachinesWish, machinesOf, startMachines } from './lab-machines.js';
+import { type MachinesCliOptions, machinesOf, startMachines } from './lab-machines.js';
 
 /** The parts of a running Medic that a demo needs, for any kind of lab. */
 export type RunningDemo = Pick<Running, 'home' | 'client' | 'labDir' | 'uiUrl' | 'metricsUrl' | 'stop'>;
 
-export interface DemoOnMachines extends MachinesWish {
+export interface DemoOnMachines extends MachinesCliOptions {
   readonly reasoner: WorkerSettings['reasoner'];
   /** Folder with the team's playbooks. Defaults to the bundled playbooks. */
   readonly playbooks?: string;

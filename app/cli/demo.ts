@@ -15,7 +15,7 @@ import { patience } from '../eval/operator.js';
 import { bringUp } from '../instance/bring-up.js';
 import type { WorkerSettings } from '../worker/settings.js';
 import { orTooBusy, tellWhenBusy, timeTable } from './busy.js';
-import { wishOf } from './chaos.js';
+import { toTargetSelector } from './chaos.js';
 import { tellChildEvent } from './child-events.js';
 import { checkDemo } from './demo-checks.js';
 import { keepOpenTickets } from './demo-kept.js';
@@ -156,7 +156,7 @@ async function runFault(
   const { injection, confirmation } = await injectFault({
     fault: options.fault,
     labDir: running.labDir,
-    target: wishOf(options),
+    target: toTargetSelector(options),
     journal: openChaosJournal(join(running.home, 'chaos')),
   });
   const confirmedAt = new Date().toISOString();

@@ -7,7 +7,7 @@ import { machinesDir } from './lab-dir.js';
 import type { Screen } from './screen.js';
 
 /** Lab machine options from the command line. */
-export interface MachinesWish extends Pick<MachinesOptions, 'stores' | 'shape' | 'profile'> {
+export interface MachinesCliOptions extends Pick<MachinesOptions, 'stores' | 'shape' | 'profile'> {
   readonly home: string;
   readonly pdServer?: string;
   readonly tikvServer?: string;
@@ -26,7 +26,7 @@ export async function machinesOf(type: LabSubjectType): Promise<MachinesType> {
  */
 export async function startMachines(
   type: LabSubjectType,
-  { home, stores, shape, profile, pdServer, tikvServer }: MachinesWish,
+  { home, stores, shape, profile, pdServer, tikvServer }: MachinesCliOptions,
   { leash, tell }: Pick<MachinesOptions, 'leash' | 'tell'>,
 ): Promise<LaunchedMachines & { readonly missing: readonly string[] }> {
   const programs = { 'pd-server': pdServer, 'tikv-server': tikvServer };
@@ -43,7 +43,7 @@ async function missingIn(lab: Lab): Promise<readonly string[]> {
 }
 
 /** `medic lab up --machines` */
-export async function machinesUp(options: MachinesWish & { readonly type: string }, screen: Screen): Promise<number> {
+export async function machinesUp(options: MachinesCliOptions & { readonly type: string }, screen: Screen): Promise<number> {
   const began = performance.now();
   const type = labTypeNamed(options.type);
   const { missing, programs, login, configFile } = await startMachines(type, options, {

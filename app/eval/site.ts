@@ -21,7 +21,7 @@ export interface Site {
   end(): Promise<void>;
 }
 
-export interface SiteWish {
+export interface SiteOptions {
   readonly type: LabSubjectType;
   readonly campaign: Pick<Campaign, 'lab' | 'profile' | 'like' | 'programs'>;
   /** The cluster shape that the fault requires. */
@@ -40,7 +40,7 @@ const inTurn = inTurns(1);
 const HEALTHY_WITHIN_MS = { fast: 60_000, real: 300_000 };
 
 /** Creates a service and waits until it is healthy. It never outlives this process. Throws `MEDIC_LAB_UNHEALTHY`. */
-export async function openSite({ type, campaign, shape, folder }: SiteWish): Promise<Site> {
+export async function openSite({ type, campaign, shape, folder }: SiteOptions): Promise<Site> {
   const { profile, like, programs = {} } = campaign;
   const kind = await type.lab();
   const opened = await inTurn(() =>
@@ -72,7 +72,7 @@ async function healthy({ lab, profile }: Opened): Promise<void> {
  * Removes a trial's service. First stops any of it that is still running, because the process that created it may have
  * been killed.
  */
-export async function removeSite({ type, campaign, folder }: Omit<SiteWish, 'shape'>): Promise<void> {
+export async function removeSite({ type, campaign, folder }: Omit<SiteOptions, 'shape'>): Promise<void> {
   const dir = labIn(folder);
   const kind = await type.lab();
   await (campaign.lab === 'local' ? kind.end(dir) : (await kind.machines?.())?.end(dir));
@@ -81,7 +81,7 @@ export async function removeSite({ type, campaign, folder }: Omit<SiteWish, 'sha
 
 const labIn = (folder: string): string => join(folder, 'lab');
 
-interface Place extends Pick<SiteWish, 'shape'> {
+interface Place extends Pick<SiteOptions, 'shape'> {
   readonly dir: string;
   readonly profile: ProfileName;
   readonly programs: NonNullable<Campaign['programs']>;

@@ -13,7 +13,7 @@ import { sharedStoreOf } from '../../src/evidence/home.js';
 import type { Listening } from '../../src/telemetry/listen.js';
 import type { DispatcherPort } from '../../workflows/contract.js';
 import { loadAgents } from '../agents/agents.js';
-import { type ErrandDeps, startErrand } from '../agents/errand.js';
+import { type AgentRunDeps, startAgentRun } from '../agents/errand.js';
 import { hasEnded } from '../client/has-ended.js';
 import { createAlertBooks } from '../intake/books.js';
 import { type IntakeOptions, startIntake } from '../intake/server.js';
@@ -26,7 +26,7 @@ export interface OpenIntakeOptions {
   /** Absolute path of the home directory, where firing alerts are stored. */
   readonly home: string;
   readonly client: Client;
-  readonly waits: ErrandDeps['waits'];
+  readonly waits: AgentRunDeps['waits'];
   readonly deploys: RoutingDeps['deploys'];
   readonly rooms: SubjectContexts;
   readonly desk: Pick<DispatcherPort, 'report'>;
@@ -88,7 +88,7 @@ function routingOf(
   const deps = { client, evidence: evidence.store, secrets: evidence.known, nextNumber, waits, now };
   return createRouting({
     ...{ known: evidence.known, agents: loadAgents, deploys, report, now },
-    start: (asked) => startErrand(deps, asked),
+    start: (asked) => startAgentRun(deps, asked),
     hasEnded: (ticket) => hasEnded(client, ticket),
     tickets: keptIn(home, 'routed.json'),
     builds: keepBuilds((name) => keptIn(home, name)),

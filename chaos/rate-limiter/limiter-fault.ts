@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { LimiterLab } from '../../lab/limiter/client.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { lastLook } from '../last-look.js';
-import type { Fault, Injection, TargetWish } from '../protocol.js';
+import type { Fault, Injection, TargetSelector } from '../protocol.js';
 import { type OwnLimiter, openLimiterLab } from './own-lab.js';
 
 /** An observation of whether a fault is present. */
@@ -14,7 +14,7 @@ export interface Sight {
 /** The fault-specific parts of a rate limiter fault. */
 export interface LimiterHarm<Detail> extends Pick<Fault, 'name' | 'describe' | 'targets' | 'rightEnd'> {
   /** Chooses the target and collects the data needed to undo the fault. Throws `MEDIC_CHAOS_TARGET`. */
-  plan(lab: LimiterLab, wish: TargetWish): Promise<{ readonly target: string; readonly detail: Detail }>;
+  plan(lab: LimiterLab, wish: TargetSelector): Promise<{ readonly target: string; readonly detail: Detail }>;
   inflict(lab: LimiterLab, injection: Injection<Detail>): Promise<unknown>;
   look(lab: LimiterLab, injection: Injection<Detail>): Promise<Sight>;
   undo(lab: LimiterLab, injection: Injection<Detail>): Promise<unknown>;

@@ -1,7 +1,7 @@
 import type { LimiterLab } from '../../lab/limiter/client.js';
 import type { LimiterRole } from '../../lab/limiter/topology.js';
 import { MedicError } from '../../src/domain/errors.js';
-import type { TargetWish } from '../protocol.js';
+import type { TargetSelector } from '../protocol.js';
 import { askRedis } from './own-lab.js';
 
 /**
@@ -10,7 +10,7 @@ import { askRedis } from './own-lab.js';
  *
  * @throws MedicError `MEDIC_CHAOS_TARGET` if there is no such node.
  */
-export async function chooseNode(lab: LimiterLab, role: LimiterRole, wish: TargetWish): Promise<string> {
+export async function chooseNode(lab: LimiterLab, role: LimiterRole, wish: TargetSelector): Promise<string> {
   const running = (await lab.ps()).filter((node) => node.role === role && node.state === 'running');
   const names = running.map(({ name }) => name);
   const found = await nameOf(lab, names, wish);
@@ -19,7 +19,7 @@ export async function chooseNode(lab: LimiterLab, role: LimiterRole, wish: Targe
   throw new MedicError('MEDIC_CHAOS_TARGET', `no ${asked} runs; there are ${names.join(', ') || 'none'}`);
 }
 
-async function nameOf(lab: LimiterLab, names: readonly string[], wish: TargetWish): Promise<string | undefined> {
+async function nameOf(lab: LimiterLab, names: readonly string[], wish: TargetSelector): Promise<string | undefined> {
   if (wish.pick === 'named') return wish.name;
   if (names[0]?.startsWith('redis')) return primaryOf(lab, names);
   return names[wish.pick === 'seeded' ? wish.seed % names.length : 0];

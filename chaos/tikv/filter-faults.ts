@@ -1,6 +1,6 @@
 import type { Lab } from '../../lab/labd/client.js';
 import { MedicError } from '../../src/domain/errors.js';
-import type { TargetWish } from '../protocol.js';
+import type { TargetSelector } from '../protocol.js';
 import { addressIn, connectMs } from './connects.js';
 import { type HostDetail, type HostHarm, hostFault, type Measured } from './host-fault.js';
 import type { TikvLab } from './own-lab.js';
@@ -22,7 +22,7 @@ export function rulesHarm(node: string, rules: readonly string[]): HostHarm {
 }
 
 /** Chooses the target store and a second store to pair with it. */
-export async function pairToHit(lab: TikvLab, wish: TargetWish): Promise<readonly [string, string]> {
+export async function pairToHit(lab: TikvLab, wish: TargetSelector): Promise<readonly [string, string]> {
   const { name } = await storeToHit(lab, wish);
   const others = lab.lab.topology().stores.filter((store) => store.name !== name);
   const other = drawn(others, wish.pick === 'seeded' ? wish.seed : 0);

@@ -3,7 +3,7 @@ import type { Lab, LabHosts } from '../../lab/labd/client.js';
 import { type ProcessIdentity, signalProcess } from '../../lab/labd/process-look.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { lastLook } from '../last-look.js';
-import type { Fault, Healing, Injection, TargetWish } from '../protocol.js';
+import type { Fault, Healing, Injection, TargetSelector } from '../protocol.js';
 import { openTikvLab, type TikvFault, type TikvLab } from './own-lab.js';
 
 /** JSON-serialisable scripts that apply, check and later undo a fault on a node's host. */
@@ -41,7 +41,7 @@ export interface HostFault extends Pick<Fault, 'name' | 'describe' | 'targets' |
    * support it.
    */
   whyNot?(): string | null;
-  plan(lab: TikvLab, wish: TargetWish): Promise<HostHarm & { readonly pair: HostDetail['pair'] }>;
+  plan(lab: TikvLab, wish: TargetSelector): Promise<HostHarm & { readonly pair: HostDetail['pair'] }>;
   /** Checks for the fault's effect by measuring between the pair of nodes. */
   measure(lab: Lab, detail: HostDetail): Promise<Measured>;
 }

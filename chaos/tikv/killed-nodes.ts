@@ -2,7 +2,7 @@ import type { Lab } from '../../lab/labd/client.js';
 import { signalProcess } from '../../lab/labd/process-look.js';
 import type { NodeReport } from '../../lab/labd/report.js';
 import { MedicError } from '../../src/domain/errors.js';
-import type { Fault, Healing, Injection, TargetWish } from '../protocol.js';
+import type { Fault, Healing, Injection, TargetSelector } from '../protocol.js';
 import {
   injectionOn,
   lookAtNode,
@@ -29,7 +29,7 @@ export interface KilledNodes extends Pick<Fault, 'name' | 'describe' | 'targets'
    *
    * @throws MedicError `MEDIC_CHAOS_TARGET` if the target selector cannot be satisfied.
    */
-  choose(lab: TikvLab, wish: TargetWish): Promise<readonly NodeReport[]>;
+  choose(lab: TikvLab, wish: TargetSelector): Promise<readonly NodeReport[]>;
   /** Option added to each node's configuration that makes its process exit at start-up. */
   readonly badOption?: string;
 }

@@ -1,4 +1,4 @@
-import type { TargetWish } from '../protocol.js';
+import type { TargetSelector } from '../protocol.js';
 import { connectMs } from './connects.js';
 import { pairToHit } from './filter-faults.js';
 import { hostFault } from './host-fault.js';
@@ -22,7 +22,7 @@ export const latencyHigh = delayed({ name: 'latency_high', usualMs: 350, fromMs:
  * firewall and delays it.
  */
 function delayed({ name, usualMs, fromMs, toMs }: Delay) {
-  const msOf = (wish: TargetWish) =>
+  const msOf = (wish: TargetSelector) =>
     wish.pick === 'seeded' ? fromMs + (Math.abs(wish.seed) % (toMs - fromMs + 1)) : usualMs;
   return hostFault({
     name,

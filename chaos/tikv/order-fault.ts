@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { LabTopology } from '../../lab/labd/topology.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { lastLook } from '../last-look.js';
-import type { Fault, Injection, TargetWish } from '../protocol.js';
+import type { Fault, Injection, TargetSelector } from '../protocol.js';
 import { openTikvLab, type TikvFault, type TikvLab } from './own-lab.js';
 import { orderPd, type PdRequest } from './pd-api.js';
 
@@ -33,7 +33,7 @@ export interface OrderHarm extends Pick<Fault, 'name' | 'describe' | 'targets' |
    * configuration is restored.
    */
   readonly moves?: 'leaders';
-  plan(lab: TikvLab, wish: TargetWish): Promise<{ readonly target: string } & OrderDetail>;
+  plan(lab: TikvLab, wish: TargetSelector): Promise<{ readonly target: string } & OrderDetail>;
   look(topology: LabTopology, injection: Injection<OrderDetail>): Promise<OrderSeen>;
   readonly confirmWithinMs: number;
 }

@@ -1,6 +1,6 @@
 import type { NodeReport } from '../../lab/labd/report.js';
 import { MedicError } from '../../src/domain/errors.js';
-import type { TargetWish } from '../protocol.js';
+import type { TargetSelector } from '../protocol.js';
 import { pdLeader } from './leaders.js';
 import { startAgain } from './node-process.js';
 import type { TikvLab } from './own-lab.js';
@@ -27,7 +27,7 @@ export const pdLeaderKill = processFault({
 });
 
 /** Returns the current PD leader. Throws if the caller named a different member. */
-async function leaderToHit({ lab }: TikvLab, wish: TargetWish): Promise<NodeReport> {
+async function leaderToHit({ lab }: TikvLab, wish: TargetSelector): Promise<NodeReport> {
   const leader = await pdLeader(lab.topology());
   if (wish.pick !== 'named' || wish.name === leader) return lab.inspect(leader);
   throw new MedicError('MEDIC_CHAOS_TARGET', `${wish.name} does not lead PD, ${leader} does`, 'Leave the target out.');

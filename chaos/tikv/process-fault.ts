@@ -1,7 +1,7 @@
 import { signalProcess } from '../../lab/labd/process-look.js';
 import type { NodeReport } from '../../lab/labd/report.js';
 import { MedicError } from '../../src/domain/errors.js';
-import type { Fault, Healing, Injection, TargetWish } from '../protocol.js';
+import type { Fault, Healing, Injection, TargetSelector } from '../protocol.js';
 import { leadersByStore } from './leaders.js';
 import {
   injectionOn,
@@ -23,7 +23,7 @@ export interface ProcessHarm extends Pick<Fault, 'name' | 'describe' | 'targets'
    *
    * @throws MedicError `MEDIC_CHAOS_TARGET` if the target selector cannot be satisfied.
    */
-  choose(lab: TikvLab, wish: TargetWish): Promise<NodeReport>;
+  choose(lab: TikvLab, wish: TargetSelector): Promise<NodeReport>;
   readonly signal: NodeJS.Signals;
   /** Prevents the service manager from restarting the process. */
   readonly staysDown?: true;
@@ -72,5 +72,5 @@ export function processFault(harm: ProcessHarm): TikvFault<NodeProcessDetail> {
 }
 
 /** Chooses a running store by name, by seed or by the highest leader count in PD. */
-export const storeToHit = async ({ lab }: TikvLab, wish: TargetWish): Promise<NodeReport> =>
+export const storeToHit = async ({ lab }: TikvLab, wish: TargetSelector): Promise<NodeReport> =>
   chooseStore({ wish, nodes: await lab.ps(), leaders: () => leadersByStore(lab.topology()) });

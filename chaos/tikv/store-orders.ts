@@ -1,5 +1,5 @@
 import { MedicError } from '../../src/domain/errors.js';
-import type { TargetWish } from '../protocol.js';
+import type { TargetSelector } from '../protocol.js';
 import { orderFault } from './order-fault.js';
 import type { TikvLab } from './own-lab.js';
 import { readPd, type StoreInPd, storesInPd } from './pd-api.js';
@@ -69,7 +69,7 @@ type Limits = Readonly<Record<string, { readonly 'add-peer': number; readonly 'r
 
 const limitsIn = (topology: Parameters<typeof readPd>[0]): Promise<Limits> => readPd<Limits>(topology, '/stores/limit');
 
-async function storeInPd(lab: TikvLab, wish: TargetWish): Promise<StoreInPd> {
+async function storeInPd(lab: TikvLab, wish: TargetSelector): Promise<StoreInPd> {
   const { name } = await storeToHit(lab, wish);
   const found = (await storesInPd(lab.lab.topology())).find((store) => store.name === name);
   if (found) return found;

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 import type { NodeReport } from '../../lab/labd/report.js';
 import { MedicError } from '../../src/domain/errors.js';
-import type { TargetWish } from '../protocol.js';
+import type { TargetSelector } from '../protocol.js';
 
 /** Inputs for choosing a target. */
 export interface TargetChoice {
-  readonly wish: TargetWish;
+  readonly wish: TargetSelector;
   /** All nodes in the lab. */
   readonly nodes: readonly NodeReport[];
   /** Returns PD's leader counts by store name. Called only if the target selector needs them. */
@@ -30,7 +30,7 @@ export async function chooseStore({ wish, nodes, leaders }: TargetChoice): Promi
 }
 
 interface Pick {
-  readonly wish: Exclude<TargetWish, { pick: 'named' }>;
+  readonly wish: Exclude<TargetSelector, { pick: 'named' }>;
   readonly running: readonly NodeReport[];
   readonly leaders: TargetChoice['leaders'];
 }

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import type { Injection, TargetWish } from '../protocol.js';
+import type { Injection, TargetSelector } from '../protocol.js';
 import type { NodeProcessDetail } from './node-process.js';
 import type { TikvFault } from './own-lab.js';
 import { processPause } from './process_pause.js';
@@ -32,7 +32,7 @@ function renamed(injection: Injection<NodeProcessDetail>): Injection<NodeProcess
   return { ...injection, fault: name, id: injection.id.replace(processPause.name, name) };
 }
 
-const secondsOf = (wish: TargetWish): number =>
+const secondsOf = (wish: TargetSelector): number =>
   wish.pick === 'seeded' ? LEAST_SECONDS + (Math.abs(wish.seed) % KINDS) : SECONDS;
 
 /**

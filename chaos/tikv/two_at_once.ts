@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { MedicError } from '../../src/domain/errors.js';
-import type { Fault, Injection, TargetWish } from '../protocol.js';
+import type { Fault, Injection, TargetSelector } from '../protocol.js';
 import { asymmetricPartition } from './filter-faults.js';
 import type { HostDetail } from './host-fault.js';
 import { nodeKill } from './node_kill.js';
@@ -55,7 +55,7 @@ export const twoAtOnce: TikvFault<Both> = {
   },
 };
 
-function thirdStore({ lab }: TikvLab, { detail: { pair } }: Injection<HostDetail>, wish: TargetWish): string {
+function thirdStore({ lab }: TikvLab, { detail: { pair } }: Injection<HostDetail>, wish: TargetSelector): string {
   const others = lab.topology().stores.filter(({ name }) => !pair.includes(name));
   const found = drawn(others, wish.pick === 'seeded' ? wish.seed : 0);
   if (found) return found.name;

@@ -1,6 +1,6 @@
 import type { NodeReport } from '../../lab/labd/report.js';
 import { MedicError } from '../../src/domain/errors.js';
-import type { TargetWish } from '../protocol.js';
+import type { TargetSelector } from '../protocol.js';
 import { killedNodes } from './killed-nodes.js';
 import { pdLeader } from './leaders.js';
 import type { TikvLab } from './own-lab.js';
@@ -27,7 +27,7 @@ export const pdQuorumBeyondRestart = killedNodes({
 });
 
 /** Chooses the PD leader and one other running member, which is the named one or else the first. */
-async function leaderAndAnother({ lab }: TikvLab, wish: TargetWish): Promise<readonly NodeReport[]> {
+async function leaderAndAnother({ lab }: TikvLab, wish: TargetSelector): Promise<readonly NodeReport[]> {
   const leader = await pdLeader(lab.topology());
   const others = (await lab.ps()).filter(
     ({ name, role, state }) => role === 'pd' && state === 'running' && name !== leader,

@@ -1,12 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
 import { freeze } from '../../bench/durability/freeze.js';
-import type { TargetWish } from '../../chaos/protocol.js';
+import type { TargetSelector } from '../../chaos/protocol.js';
 import type { TicketId } from '../../src/domain/ids.js';
 import { getDispatcherId, MESSAGES } from '../../workflows/contract.js';
 import { slowLabctl, type TestMedic } from '../support/medic.js';
 import { until } from '../support/until.js';
 
-const store = (n: number): TargetWish => ({ pick: 'named', name: `tikv-${n}` });
+const store = (n: number): TargetSelector => ({ pick: 'named', name: `tikv-${n}` });
 /** What survives the death of any process, on a whole Medic. */
 export function killsOf(medic: TestMedic): void {
   const startsOf = async (node: string) => (await medic.running.lab.inspect(node)).starts;

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
-import type { TargetWish } from '../../chaos/protocol.js';
+import type { TargetSelector } from '../../chaos/protocol.js';
 import { openLab } from '../../chaos/tikv/lab/open.js';
 import { loadAgent } from '../../src/config/agent.js';
 import { loadPolicy } from '../../src/config/policy.js';
@@ -14,7 +14,7 @@ import { tikvJudgeInput } from '../subjects/tikv/judge-input.js';
 import type { TestMedic } from '../support/medic.js';
 import { until } from '../support/until.js';
 
-const store = (n: number): TargetWish => ({ pick: 'named', name: `tikv-${n}` });
+const store = (n: number): TargetSelector => ({ pick: 'named', name: `tikv-${n}` });
 
 /** What is left alone, what is refused, and what a person and a scraper see, on a whole Medic that did nothing before. */
 export function safetyOf(medic: TestMedic): void {

@@ -8,7 +8,7 @@ import { createTicketBook, type TicketBook } from '../../app/client/ticket-book.
 import { type BringUpOptions, bringUp, type Running } from '../../app/instance/bring-up.js';
 import type { ChildEvent } from '../../app/instance/process/supervisor.js';
 import { openChaosJournal } from '../../chaos/journal.js';
-import type { Injection, TargetWish } from '../../chaos/protocol.js';
+import type { Injection, TargetSelector } from '../../chaos/protocol.js';
 import { healInjection, injectFault } from '../../chaos/run.js';
 import type { DispatcherState } from '../../src/domain/dispatch/desk.js';
 import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
@@ -30,9 +30,9 @@ export interface TestMedic {
   desk(): Promise<DispatcherState>;
   /** Waits until nothing is violated and nothing is open. */
   quiet(): Promise<void>;
-  kill(target: TargetWish): Promise<string>;
+  kill(target: TargetSelector): Promise<string>;
   /** Breaks something else. */
-  inject(fault: string, target: TargetWish): Promise<Injection>;
+  inject(fault: string, target: TargetSelector): Promise<Injection>;
   heal(injection: Injection): Promise<void>;
   /** The command line, on this instance. */
   cli(...args: string[]): Promise<{ exitCode?: number; stdout: string; stderr: string }>;
@@ -74,7 +74,7 @@ export function withMedic(options: TestMedicOptions = {}): TestMedic {
   };
   const book = () => createTicketBook({ client: need().client, archive: createArchive({ home }) });
   const chaosJournal = () => openChaosJournal(join(home, 'chaos'));
-  const inject = async (fault: string, target: TargetWish): Promise<Injection> =>
+  const inject = async (fault: string, target: TargetSelector): Promise<Injection> =>
     (await injectFault({ fault, labDir: need().labDir, target, journal: chaosJournal() })).injection;
   const desk = () => need().client.workflow.getHandle(getDispatcherId('tikv')).query<DispatcherState>(QUERIES.desk);
 

@@ -6,7 +6,7 @@ import { createExamine } from '../../activities/examine.js';
 import { beating } from '../../activities/heartbeats.js';
 import { createMeasure } from '../../activities/measure.js';
 import { createThink } from '../../activities/think.js';
-import { startErrand } from '../../app/agents/errand.js';
+import { startAgentRun } from '../../app/agents/errand.js';
 import { examineInThread } from '../../app/agents/examine-in-thread.js';
 import { parseMedic } from '../../app/config/medic.js';
 import { DEFAULT_WAITS } from '../../app/worker/settings.js';
@@ -86,7 +86,7 @@ describe('a deploy that succeeded', () => {
       const start = async (text: string) => {
         const deps = { ...shared, client: temporal.client, nextNumber: async () => ++number };
         const asked = { agent, material: [{ name: 'deployment_status', text }], title: 'a deploy', askedBy: 'ana' };
-        const id = await startErrand({ ...deps, waits: async () => DEFAULT_WAITS }, asked);
+        const id = await startAgentRun({ ...deps, waits: async () => DEFAULT_WAITS }, asked);
         return temporal.client.workflow.getHandle(`ticket/${id}`) as Handle;
       };
       const reportOf = async (ticket: Handle) => {

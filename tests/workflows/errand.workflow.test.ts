@@ -5,7 +5,7 @@ import { describe, expect, it } from '@jest/globals';
 import { createExamine } from '../../activities/examine.js';
 import { beating } from '../../activities/heartbeats.js';
 import { createThink } from '../../activities/think.js';
-import { startErrand } from '../../app/agents/errand.js';
+import { startAgentRun } from '../../app/agents/errand.js';
 import { examineInThread } from '../../app/agents/examine-in-thread.js';
 import { DEFAULT_WAITS } from '../../app/worker/settings.js';
 import { loadAgent } from '../../src/config/agent.js';
@@ -53,7 +53,7 @@ async function withRun(
     activities,
     async () => {
       const deps = { ...shared, client: temporal.client, nextNumber: async () => 1, waits: async () => DEFAULT_WAITS };
-      const id = await startErrand(deps, { agent, material, title: given, askedBy, ...asked });
+      const id = await startAgentRun(deps, { agent, material, title: given, askedBy, ...asked });
       const ticket = temporal.client.workflow.getHandle(`ticket/${id}`) as Handle;
       await work({ ticket, notices: counts.notices, state: () => ticket.query<Ticket>(QUERIES.ticket) });
     },

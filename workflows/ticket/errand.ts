@@ -13,7 +13,7 @@ import type { TicketRun } from './run.js';
 import { spendWallTime, applyReasonerResult } from './turn.js';
 
 /** What a run of an agent does in place of looking at a service; all else is as in any ticket. */
-export const ERRAND = {
+export const AGENT_RUN_STAGES = {
   filed: accept,
   investigating: examine,
   'awaiting-approval': planOnly,

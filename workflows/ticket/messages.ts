@@ -16,7 +16,7 @@ import {
   type TicketStatus,
 } from '../contract.js';
 import { type Answers, BUSY, failureOf, noAnswers, type Refusal, takeSignal, takeUpdate } from './answers.js';
-import type { TicketRun, Wish } from './run.js';
+import type { TicketRun, StopRequest } from './run.js';
 import { ticketStatus } from './status.js';
 
 const decideUpdate = defineUpdate<string, [Decision]>(MESSAGES.decide);
@@ -73,7 +73,7 @@ export function listen(run: TicketRun): Inbox {
   setHandler(abortSignal, (ending) => takeAbort(run, ending), {
     description: 'Stop; a running step is let to end unless kill is set.',
   });
-  setHandler(closeSignal, (ending) => takeWish(run, { kind: 'close', ...ending }), { description: 'End at rest.' });
+  setHandler(closeSignal, (ending) => setStopRequest(run, { kind: 'close', ...ending }), { description: 'End at rest.' });
   setHandler(takeOverSignal, (ending) => takeOver(run, inbox, ending), {
     description: 'A person takes it over; a hint of the same person gives it back.',
   });
@@ -161,17 +161,17 @@ function takeHint(run: TicketRun, inbox: Inbox, hint: Hint): void {
 /** Versions that knew no `kill` ended a running command on every abort. */
 function takeAbort(run: TicketRun, ending: Ending): void {
   const kills = ending.kill === true || !patched('abort-lets-a-step-end');
-  takeWish(run, { ...ending, kind: 'abort', kill: kills, ...(kills ? {} : { stopsPlan: true }) });
+  setStopRequest(run, { ...ending, kind: 'abort', kill: kills, ...(kills ? {} : { stopsPlan: true }) });
 }
 
 /** A hint from before it is no giving back. */
 function takeOver(run: TicketRun, inbox: Inbox, { by, reason }: Ending): void {
   inbox.hinted = false;
-  takeWish(run, { kind: 'take', stopsPlan: true, by, reason });
+  setStopRequest(run, { kind: 'take', stopsPlan: true, by, reason });
 }
 
 /** What stops more replaces what stops less; a command that runs is interrupted only by an abort that says so. */
-function takeWish(run: TicketRun, wish: Wish): void {
+function setStopRequest(run: TicketRun, wish: StopRequest): void {
   if (run.wish && rank(run.wish) >= rank(wish)) return;
   run.wish = wish;
   if (wish.kind === 'close') return;
@@ -179,7 +179,7 @@ function takeWish(run: TicketRun, wish: Wish): void {
   if (wish.kill || !(run.isActing || takesBack)) run.interrupt();
 }
 
-const rank = ({ kind, kill, undo }: Wish): number =>
+const rank = ({ kind, kill, undo }: StopRequest): number =>
   kind === 'abort' ? 3 + (kill ? 1 : 0) - (undo ? 1 : 0) : ['take', 'close'].indexOf(kind);
 
 function takeSighting(run: TicketRun, { at, added, cleared }: Sighting): void {

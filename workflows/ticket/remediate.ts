@@ -8,7 +8,7 @@ import { checkActLimit } from './act-limit.js';
 import type { StepEnd } from './act-once.js';
 import { escalate } from './escalate.js';
 import { dropProposal } from './pending.js';
-import type { TicketRun, Wish } from './run.js';
+import type { TicketRun, StopRequest } from './run.js';
 import { runStep } from './run-step.js';
 
 /** A plan whose facts keep changing under it is a person's. */
@@ -39,7 +39,7 @@ export async function remediate(run: TicketRun): Promise<void> {
   run.move('acted', `${pending.proposal.steps.length} of ${pending.proposal.steps.length} steps ran`);
 }
 
-const stoppedBy = ({ kind, by }: Wish, next: number, of: number): StepEnd & { kind: 'not-run' } => ({
+const stoppedBy = ({ kind, by }: StopRequest, next: number, of: number): StepEnd & { kind: 'not-run' } => ({
   kind: 'not-run',
   reason: `${kind} by ${by} before step ${next} of ${of}`,
 });

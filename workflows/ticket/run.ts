@@ -20,7 +20,7 @@ import { currentDetails } from './details.js';
 const { story } = proxySinks<NarrativeSinks>();
 
 /** How a person wants it to go on: ended, or theirs. */
-export interface Wish extends Ending {
+export interface StopRequest extends Ending {
   readonly kind: 'abort' | 'close' | 'take';
   /** No further step of a plan begins; the one that runs is let to end. */
   readonly stopsPlan?: true;
@@ -32,7 +32,7 @@ export interface Wish extends Ending {
  */
 export class TicketRun {
   /** An abort, a close or a take that has arrived and is not carried out yet. */
-  wish: Wish | null = null;
+  wish: StopRequest | null = null;
   /** It waited for a person already in the run before: everybody whom a long silence calls was told. */
   waitsOn: boolean;
   /** A command may be running. */

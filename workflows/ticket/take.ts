@@ -9,10 +9,10 @@ import type { Inbox } from './messages.js';
 import { isLong } from './next-run.js';
 import { dropProposal } from './pending.js';
 import { release } from './remediate.js';
-import type { TicketRun, Wish } from './run.js';
+import type { TicketRun, StopRequest } from './run.js';
 
 /** Gives the ticket to a person: no proposal is left, no lease is held, and everybody is told who has it. */
-export async function giveTo(run: TicketRun, { by, reason }: Wish): Promise<void> {
+export async function giveTo(run: TicketRun, { by, reason }: StopRequest): Promise<void> {
   if (run.ticket.firstActAt) await release(run);
   if (run.ticket.pending) dropProposal(run, { end: 'not-run', note: `taken over by ${by}` });
   // An abort that came meanwhile stays.

@@ -16,7 +16,7 @@ import { bookkeepingActivities } from '../activity-options.js';
 import type { TicketInput, TicketResult } from '../contract.js';
 import { awaitAnswer } from './approve.js';
 import { archivedMeanwhile } from './archive.js';
-import { ERRAND } from './errand.js';
+import { AGENT_RUN_STAGES } from './errand.js';
 import { escalate } from './escalate.js';
 import { finish } from './finish.js';
 import { evaluateProposal } from './judge.js';
@@ -26,7 +26,7 @@ import { archivedForNext, mayGoOn } from './next-run.js';
 import { recall } from './recall.js';
 import { release, remediate } from './remediate.js';
 import { awaitPerson, closedByItself } from './rest.js';
-import { TicketRun, type Wish } from './run.js';
+import { TicketRun, type StopRequest } from './run.js';
 import { giveTo, whileTaken } from './take.js';
 import { turn } from './turn.js';
 import { stopsUndo, undo } from './undo.js';
@@ -49,7 +49,7 @@ const STAGES: Record<OpenPhase, (run: TicketRun, inbox: Inbox) => Promise<void>>
 export async function ticket(input: TicketInput): Promise<TicketResult> {
   const state = input.carried ? resumeTicket(input.carried.ticket) : openTicket(input.filing, input.admission);
   const run = new TicketRun(input.errand ? { ...state, errand: input.errand } : state, input.times);
-  const stages = input.errand ? { ...STAGES, ...ERRAND } : STAGES;
+  const stages = input.errand ? { ...STAGES, ...AGENT_RUN_STAGES } : STAGES;
   const inbox = listen(run);
   if (!input.carried) tellFiling(run, input);
   else if (patched('shown-in-each-run')) run.show(`goes on: ${waitsFor(run.ticket)}`);
@@ -65,7 +65,7 @@ export async function ticket(input: TicketInput): Promise<TicketResult> {
 }
 
 /** A plan that runs ends by itself for a wish; an undo does so for one that stops it. */
-const isDue = (wish: Wish | null, phase: OpenPhase): boolean =>
+const isDue = (wish: StopRequest | null, phase: OpenPhase): boolean =>
   phase === 'undoing' ? stopsUndo(wish) : wish !== null && phase !== 'remediating';
 
 function tellFiling(run: TicketRun, { filing }: TicketInput): void {

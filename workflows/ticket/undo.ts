@@ -5,7 +5,7 @@ import { inverseOf, markUndone, plansInEffect, remainderOf, whyUndoing } from '.
 import { looking, orFailure } from '../activity-options.js';
 import { escalate } from './escalate.js';
 import { release } from './remediate.js';
-import type { TicketRun, Wish } from './run.js';
+import type { TicketRun, StopRequest } from './run.js';
 import { runStep } from './run-step.js';
 
 /**
@@ -33,7 +33,7 @@ export async function undo(run: TicketRun): Promise<void> {
 }
 
 /** Whoever takes or aborts the ticket wants no more steps, unless it is these; whoever closes it can wait for them. */
-export const stopsUndo = (wish: Wish | null): boolean => wish !== null && wish.kind !== 'close' && !wish.undo;
+export const stopsUndo = (wish: StopRequest | null): boolean => wish !== null && wish.kind !== 'close' && !wish.undo;
 
 /** @returns why it could not be taken back; `null`: nothing of it is left */
 async function takeBack(run: TicketRun, applied: Applied): Promise<string | null> {

@@ -6,7 +6,7 @@ const LOOPBACK = '127.0.0.1';
 const TRIES = 500;
 
 /** A port request: either a starting point for the search or a port that the user specified. */
-export interface PortWish {
+export interface PortRequest {
   /** The CLI option for this port, also used in messages, such as `--temporal-port`. */
   readonly option: string;
   /** First port to try if none was requested. */
@@ -29,7 +29,7 @@ export interface ClaimedPort {
  *
  * @throws MedicError `MEDIC_PORT_TAKEN` if the requested port is in use or no port is free.
  */
-export async function claimPort(wish: PortWish): Promise<ClaimedPort> {
+export async function claimPort(wish: PortRequest): Promise<ClaimedPort> {
   for (const port of candidates(wish)) {
     const claim = await lockPort(port);
     if (!claim) continue;
@@ -59,12 +59,12 @@ function lockPort(port: number): Promise<ClaimedPort | null> {
   });
 }
 
-function candidates({ preferred, asked, reserved = [] }: PortWish): number[] {
+function candidates({ preferred, asked, reserved = [] }: PortRequest): number[] {
   if (asked !== undefined) return [asked];
   return Array.from({ length: TRIES }, (_, step) => preferred + step).filter((port) => !reserved.includes(port));
 }
 
-function takenText({ option, preferred, asked }: PortWish): string {
+function takenText({ option, preferred, asked }: PortRequest): string {
   if (asked === undefined) return `no port from ${preferred} to ${preferred + TRIES - 1} is free for ${option}`;
   return `port ${asked}, asked for by ${option}, is in use`;
 }

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { openChaosJournal } from '../../../chaos/journal.js';
-import type { TargetWish } from '../../../chaos/protocol.js';
+import type { TargetSelector } from '../../../chaos/protocol.js';
 import { healInjection, injectFault } from '../../../chaos/run.js';
 import type { Lab } from '../../../lab/labd/client.js';
 import { MedicError } from '../../../src/domain/errors.js';
@@ -19,7 +19,7 @@ export interface HarmOptions {
   readonly lab: Lab;
   /** The store with the most leaders. */
   readonly most: string;
-  readonly target: TargetWish;
+  readonly target: TargetSelector;
   readonly folder: string;
 }
 

@@ -23,7 +23,7 @@ const MOST = 3;
  * includes its date.
  */
 export function overview(ticket: Ticket, now?: Instant): readonly Section[] {
-  if (ticket.errand) return overviewOfErrand(ticket);
+  if (ticket.errand) return buildAgentRunOverview(ticket);
   const sections: readonly Section[] = [
     ['needs you', whyPerson(ticket)],
     ['known', ticket.memory ? memoryLines(ticket.memory).slice(0, MOST) : []],
@@ -41,7 +41,7 @@ export function overview(ticket: Ticket, now?: Instant): readonly Section[] {
 }
 
 /** Summarises an agent run's input and findings. */
-function overviewOfErrand(ticket: Ticket): readonly Section[] {
+function buildAgentRunOverview(ticket: Ticket): readonly Section[] {
   const { report, explained = '', symptom, spent } = ticket;
   const sections: readonly Section[] = [
     ['needs you', whyPerson(ticket).filter((why) => why !== report?.summary)],

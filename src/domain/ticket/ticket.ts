@@ -79,7 +79,7 @@ export interface Ticket {
   readonly taken?: Taken;
   readonly trail: Timeline;
   /** Set if an agent examines supplied input instead of a service. */
-  readonly errand?: Errand;
+  readonly errand?: AgentRun;
   /** The agent's findings. Omitted if it has not finished or the ticket is an incident. */
   readonly report?: AgentReport;
   /** A model's explanation of the findings, if there is one. */
@@ -98,7 +98,7 @@ export interface SymptomLog {
 }
 
 /** One agent run. Its input is the ticket's first piece of evidence. */
-export interface Errand {
+export interface AgentRun {
   /**
    * The user who requested the run and reads the result, or `null` if an event was routed to the agent and no one is
    * waiting.

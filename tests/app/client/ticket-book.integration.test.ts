@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { startErrand } from '../../../app/agents/errand.js';
+import { startAgentRun } from '../../../app/agents/errand.js';
 import { createTicketBook } from '../../../app/client/ticket-book.js';
 import { DEFAULT_WAITS } from '../../../app/worker/settings.js';
 import { createArchive } from '../../../src/evidence/archive.js';
@@ -17,7 +17,7 @@ describe('the list of open tickets', () => {
       const { client } = server.connected;
       const archive = createArchive({ home });
       const deps = { client, evidence: createFileStore({ home }), secrets: [], now: Date.now };
-      const id = await startErrand(
+      const id = await startAgentRun(
         { ...deps, nextNumber: archive.nextNumber, waits: async () => DEFAULT_WAITS },
         { agent: { name: 'router', limits: NOTHING }, material: [], title: 'a red build', askedBy: null },
       );

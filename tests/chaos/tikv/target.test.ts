@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import type { TargetWish } from '../../../chaos/protocol.js';
+import type { TargetSelector } from '../../../chaos/protocol.js';
 import { chooseStore } from '../../../chaos/tikv/target.js';
 import type { NodeReport } from '../../../lab/labd/report.js';
 
@@ -31,7 +31,7 @@ const LEADERS = new Map([
   ['tikv-3', 7],
 ]);
 
-const choose = async (wish: TargetWish, nodes = NODES) =>
+const choose = async (wish: TargetSelector, nodes = NODES) =>
   (await chooseStore({ wish, nodes, leaders: async () => LEADERS })).name;
 
 describe('the choice of a store to hit', () => {

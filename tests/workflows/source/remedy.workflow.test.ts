@@ -3,7 +3,7 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import { createExamine } from '../../../activities/examine.js';
 import { beating } from '../../../activities/heartbeats.js';
 import { createThink } from '../../../activities/think.js';
-import { startErrand } from '../../../app/agents/errand.js';
+import { startAgentRun } from '../../../app/agents/errand.js';
 import { examineInThread } from '../../../app/agents/examine-in-thread.js';
 import { DEFAULT_WAITS } from '../../../app/worker/settings.js';
 import { loadAgent } from '../../../src/config/agent.js';
@@ -102,7 +102,7 @@ async function verified(
           nextNumber: async () => 1,
           waits: async () => DEFAULT_WAITS,
         };
-        const id = await startErrand(deps, asked);
+        const id = await startAgentRun(deps, asked);
         const ticket = temporal.client.workflow.getHandle(`ticket/${id}`) as Handle;
         await inPhase(ticket, phase);
         await check({ ticket, state: await ticket.query<Ticket>(QUERIES.ticket) });
