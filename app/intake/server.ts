@@ -34,7 +34,7 @@ const MIB = 1024 ** 2;
 const WITHIN_MS = 10_000;
 
 /** An intake endpoint: its size limit, authentication and handler. */
-interface Door {
+interface IntakeEndpoint {
   readonly mostBytes: number;
   /** The sender whose signature is required. If omitted, the bearer token is required. */
   readonly signer?: Signer;
@@ -47,7 +47,7 @@ interface Sent {
   readonly body: Buffer;
 }
 
-const DOORS: Readonly<Record<string, Door>> = {
+const ENDPOINTS: Readonly<Record<string, IntakeEndpoint>> = {
   '/intake/alertmanager': { mostBytes: MIB, take: takeAlerts },
   '/intake/github': { mostBytes: MIB, signer: 'github', take: takeGithub },
   '/intake/pagerduty': { mostBytes: MIB, signer: 'pagerduty', take: takePagerduty },
@@ -80,7 +80,7 @@ const no = (status: number, error: string): Reply => ({ status, body: { error } 
 
 async function answer(request: IncomingMessage, options: IntakeOptions): Promise<Reply> {
   const url = new URL(request.url ?? '/', 'http://intake');
-  const open = Object.entries(DOORS).filter(([, { signer }]) => signer === undefined || options.signers?.[signer]);
+  const open = Object.entries(ENDPOINTS).filter(([, { signer }]) => signer === undefined || options.signers?.[signer]);
   const door = open.find(([path]) => path === url.pathname)?.[1];
   if (!door) return no(404, `there is ${open.map(([path]) => path).join(', ')}`);
   if (request.method !== 'POST') return no(405, 'only POST');

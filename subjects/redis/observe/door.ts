@@ -4,7 +4,7 @@ import { wordsIn } from '../commands.js';
 import type { RedisState } from '../picture.js';
 import type { Connection } from './connection.js';
 
-export interface DoorOptions {
+export interface CommandClientOptions {
   /** Returns the latest cluster state, or `null` if there is none yet. */
   readonly picture: () => RedisState | null;
   readonly connectionAt: (address: string) => Connection | undefined;
@@ -14,7 +14,7 @@ export interface DoorOptions {
  * Creates a client that runs query and repair commands on the named server, or on any responding server if none is
  * named. The client never throws.
  */
-export function createDoor({ picture, connectionAt }: DoorOptions) {
+export function createCommandClient({ picture, connectionAt }: CommandClientOptions) {
   return async ({ api, node, path }: HttpCall, signal?: AbortSignal): Promise<HttpAnswer> => {
     if (api !== 'redis') return nobody(`there is no API ${api}; there is redis`);
     const seen = picture();

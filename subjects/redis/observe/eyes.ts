@@ -8,7 +8,7 @@ import type { RedisState } from '../picture.js';
 import { PROFILES } from '../profiles.js';
 import { compose, copiesIn, type Named, nodesIn } from './compose.js';
 import { connectionTo, type RedisAccess } from './connection.js';
-import { createDoor } from './door.js';
+import { createCommandClient } from './door.js';
 import { type Kept, type NodeLook, watchNode } from './node.js';
 import { createRoster } from './roster.js';
 import { createSets } from './sets.js';
@@ -71,7 +71,7 @@ export function createRedisObserver(options: RedisObserverOptions): SubjectObser
       await remember(looks);
       return last;
     },
-    http: createDoor({ picture: () => last, connectionAt: (address) => roster.node(address)?.connection }),
+    http: createCommandClient({ picture: () => last, connectionAt: (address) => roster.node(address)?.connection }),
     async close() {
       roster.close();
       slowdown.close();

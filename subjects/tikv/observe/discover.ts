@@ -4,7 +4,7 @@ import { addressOf, addressText, reachedAt } from '../../../src/subject/address.
 import type { InventoryStore, TikvInventory } from '../inventory.js';
 import type { HttpAccess } from './http.js';
 import { createPdClient } from './pd-client.js';
-import { doorsTo } from './pd-doors.js';
+import { listPdEndpoints } from './pd-doors.js';
 import { type PdReader, readPd } from './pd-readings.js';
 
 /** Information about a cluster that is available before discovery. */
@@ -60,7 +60,7 @@ const storesSchema = z.object({
  */
 export async function discover(options: DiscoverOptions): Promise<Reading<Discovered>> {
   const { endpoints, access, requestMs, clock, hostNames, before } = options;
-  const pd = createPdClient({ endpoints: doorsTo(before?.pd ?? [], endpoints), requestMs, access });
+  const pd = createPdClient({ endpoints: listPdEndpoints(before?.pd ?? [], endpoints), requestMs, access });
   const reader: PdReader = { pd, clock };
   const members = await readPd(reader, { path: '/pd/api/v1/members', schema: membersSchema });
   if (!members.known) return members;

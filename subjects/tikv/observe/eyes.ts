@@ -12,11 +12,11 @@ import type { Profile } from '../profiles.js';
 import type { Gentleness } from './gently.js';
 import type { HeldRegions } from './held-regions.js';
 import type { HttpAccess } from './http.js';
-import { createHttpDoor } from './http-door.js';
+import { createApiClient } from './http-door.js';
 import { createLeaderWatch } from './leader-memory.js';
 import { isSomethingDown, withoutOwnStall } from './own-stall.js';
 import { createPdClient } from './pd-client.js';
-import { doorsTo } from './pd-doors.js';
+import { listPdEndpoints } from './pd-doors.js';
 import { createPdLook } from './pd-look.js';
 import { askPdForOthers, createMemberLook, lookAtMember, withWitness } from './pd-members.js';
 import type { PdReader } from './pd-readings.js';
@@ -85,7 +85,7 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
   const { isBeside, isAsked, lookOnHosts, slowdown = startSlowdownWatch() } = options;
   const { requestMs } = profile.watch;
   const given = gently?.endpoints ?? [];
-  const doors = gently ? doorsTo(inventory.pd, given) : inventory.pd;
+  const doors = gently ? listPdEndpoints(inventory.pd, given) : inventory.pd;
   const pd = createPdClient({ endpoints: doors, requestMs, access });
   const reader: PdReader = { pd, clock };
   const leadershipOf = createLeaderWatch();
@@ -150,7 +150,7 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
     };
   }
 
-  const http = createHttpDoor({ inventory, pd, requestMs, access });
+  const http = createApiClient({ inventory, pd, requestMs, access });
   return { observe, http, close: async () => slowdown.close() };
 }
 

@@ -2,11 +2,11 @@ import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { HttpAnswer } from '../../../src/subject/protocol.js';
 import type { TikvInventory } from '../inventory.js';
 import { reachWords } from '../picture/words.js';
-import { askHttp, type HttpAccess, type HttpOutcome, statusDoor } from './http.js';
+import { askHttp, type HttpAccess, type HttpOutcome, getStatusEndpoint } from './http.js';
 import type { PdClient } from './pd-client.js';
 import { reachOf } from './pd-members.js';
 
-export interface HttpDoorOptions {
+export interface ApiClientOptions {
   readonly inventory: TikvInventory;
   readonly pd: PdClient;
   readonly requestMs: number;
@@ -14,7 +14,7 @@ export interface HttpDoorOptions {
 }
 
 /** Creates the HTTP client for queries and repair steps. Addresses come from the inventory. The client never throws. */
-export function createHttpDoor({ inventory, pd, requestMs, access }: HttpDoorOptions) {
+export function createApiClient({ inventory, pd, requestMs, access }: ApiClientOptions) {
   return async function http(call: HttpCall, signal?: AbortSignal): Promise<HttpAnswer> {
     if (call.api === 'pd') return askPd(pd, call, signal);
     if (call.api === 'tikv-status') return askStore({ inventory, requestMs, access }, call, signal);
@@ -34,13 +34,13 @@ async function askPd(pd: PdClient, { node, method, path, body }: HttpCall, signa
 }
 
 async function askStore(
-  { inventory, requestMs, access }: Omit<HttpDoorOptions, 'pd'>,
+  { inventory, requestMs, access }: Omit<ApiClientOptions, 'pd'>,
   { node, method, path, body }: HttpCall,
   signal?: AbortSignal,
 ): Promise<HttpAnswer> {
   const store = inventory.stores.find(({ name }) => name === node);
   if (!store) return nobody(node ? `${node} is no store of the inventory` : 'tikv-status needs the name of a store');
-  const door = statusDoor(store.statusAddress, access?.());
+  const door = getStatusEndpoint(store.statusAddress, access?.());
   return answerOf(store.name, await askHttp({ ...door, method, path, body, deadlineMs: requestMs, signal }));
 }
 

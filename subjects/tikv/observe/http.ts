@@ -179,5 +179,5 @@ function since(start: number): number {
  * Returns the origin and credentials for a store's status port. If the cluster has certificates, TiKV serves the port
  * over TLS with them. The token is meant for a proxy in front of PD and is not sent to stores.
  */
-export const statusDoor = (address: string, access: HttpAccess = {}): Pick<HttpAsk, 'origin' | 'access'> =>
+export const getStatusEndpoint = (address: string, access: HttpAccess = {}): Pick<HttpAsk, 'origin' | 'access'> =>
   access.tls ? { origin: `https://${address}`, access: { tls: access.tls } } : { origin: `http://${address}` };

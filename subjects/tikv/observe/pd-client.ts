@@ -2,10 +2,10 @@ import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import { responsiveNow } from '../../../src/host/responsive-clock.js';
 import { createCancel } from './cancel.js';
 import { askHttp, type HttpAccess, type HttpOutcome } from './http.js';
-import { openDoors, type PdDoor } from './pd-doors.js';
+import { filterUsableEndpoints, type PdEndpoint } from './pd-doors.js';
 
 export interface PdClientOptions {
-  readonly endpoints: readonly PdDoor[];
+  readonly endpoints: readonly PdEndpoint[];
   /** Timeout for one query, across all the members that are tried. */
   readonly requestMs: number;
   /**
@@ -64,7 +64,7 @@ export function createPdClient({ endpoints, requestMs, changeMs = CHANGE_MS, acc
 
   async function attempt(node: string, question: PdQuestion, deadlineMs: number): Promise<Attempt> {
     const present = access?.();
-    const origin = openDoors(endpoints, present).find(({ name }) => name === node)?.clientUrl;
+    const origin = filterUsableEndpoints(endpoints, present).find(({ name }) => name === node)?.clientUrl;
     if (origin === undefined) return { node, outcome: { kind: 'broken', why: `there is no way to ${node} itself` } };
     const ask = { ...question, origin, deadlineMs: Math.max(1, deadlineMs), access: present };
     return { node, outcome: await askHttp(ask) };
@@ -72,7 +72,7 @@ export function createPdClient({ endpoints, requestMs, changeMs = CHANGE_MS, acc
 
   return {
     async ask(question) {
-      const nodes = openDoors(endpoints, access?.()).map(({ name }) => name);
+      const nodes = filterUsableEndpoints(endpoints, access?.()).map(({ name }) => name);
       const order = [...nodes.filter((node) => node === preferred), ...nodes.filter((node) => node !== preferred)];
       const round = { order, question, requestMs: deadlineOf(question), attempt };
       const answer = await (question.method === 'GET' ? hedged : oneByOne)(round);

@@ -2,7 +2,7 @@ import type { TikvInventory } from '../inventory.js';
 import type { HttpAccess } from './http.js';
 
 /** One PD endpoint. */
-export interface PdDoor {
+export interface PdEndpoint {
   /** Name of the member behind the endpoint, or the endpoint's address if no member advertises it. */
   readonly name: string;
   readonly clientUrl: string;
@@ -14,7 +14,7 @@ export interface PdDoor {
  * Lists the configured endpoints first, followed by the advertised ones. Configured endpoints are always kept, because
  * members can be reachable through a forwarded port, load balancer or proxy when their own addresses are not.
  */
-export function doorsTo(members: TikvInventory['pd'], given: readonly string[]): readonly PdDoor[] {
+export function listPdEndpoints(members: TikvInventory['pd'], given: readonly string[]): readonly PdEndpoint[] {
   const isMembers = (origin: string) => members.find(({ clientUrl }) => clientUrl === origin);
   return [
     ...given.map((origin) => ({ name: isMembers(origin)?.name ?? new URL(origin).host, clientUrl: origin })),
@@ -28,5 +28,5 @@ export function doorsTo(members: TikvInventory['pd'], given: readonly string[]):
  * Drops advertised endpoints if a token is configured. An operator who puts an authenticating proxy in front of PD
  * wants all traffic to go through it.
  */
-export const openDoors = (doors: readonly PdDoor[], access: HttpAccess | undefined): readonly PdDoor[] =>
+export const filterUsableEndpoints = (doors: readonly PdEndpoint[], access: HttpAccess | undefined): readonly PdEndpoint[] =>
   access?.token === undefined ? doors : doors.filter(({ isAdvertised }) => !isAdvertised);

@@ -6,7 +6,7 @@ import type { InventoryStore, TikvInventory } from '../inventory.js';
 import { doesAnswer } from '../picture/look-up.js';
 import type { ClientPort, Reach, Store } from '../picture.js';
 import { knock } from './client-port.js';
-import { askHttp, type HttpAccess, statusDoor } from './http.js';
+import { askHttp, type HttpAccess, getStatusEndpoint } from './http.js';
 import { reachOf, withWitness } from './pd-members.js';
 import type { PdStoreEntry } from './pd-schemas.js';
 import { readStores, type StoreNames } from './pd-stores.js';
@@ -49,7 +49,7 @@ function askStatus(
   signal?: AbortSignal,
 ): Promise<Reading<Reach>> {
   const look = async () => {
-    const door = statusDoor(statusAddress, access?.());
+    const door = getStatusEndpoint(statusAddress, access?.());
     const outcome = await askHttp({ ...door, method: 'GET', path: '/status', deadlineMs: requestMs, signal });
     return known(reachOf(outcome), { at: instant(clock()), source: `${name} GET /status` });
   };

@@ -5,7 +5,7 @@ import type { Likeness } from '../../../src/subject/onboarding.js';
 import { type Discovered, discover } from '../observe/discover.js';
 import type { HttpAccess } from '../observe/http.js';
 import { createPdClient } from '../observe/pd-client.js';
-import { doorsTo } from '../observe/pd-doors.js';
+import { listPdEndpoints } from '../observe/pd-doors.js';
 import { readPd } from '../observe/pd-readings.js';
 import { PROFILES } from '../profiles.js';
 import type { TikvSettings } from '../settings.js';
@@ -35,7 +35,7 @@ export async function likenessOf(
   const { inventory, versions } = need<Discovered>(
     await discover({ endpoints, access: present, requestMs, clock, hostNames: new Map() }),
   );
-  const pd = createPdClient({ endpoints: doorsTo(inventory.pd, endpoints), requestMs, access: present });
+  const pd = createPdClient({ endpoints: listPdEndpoints(inventory.pd, endpoints), requestMs, access: present });
   const { schedule, replication } = need(
     await readPd({ pd, clock }, { path: '/pd/api/v1/config', schema: configSchema }),
   );

@@ -3,7 +3,7 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { askHttp, type HttpAccess } from '../../../../subjects/tikv/observe/http.js';
-import { createHttpDoor } from '../../../../subjects/tikv/observe/http-door.js';
+import { createApiClient } from '../../../../subjects/tikv/observe/http-door.js';
 import { createPdClient } from '../../../../subjects/tikv/observe/pd-client.js';
 import { EVERY_PORT_IS_OPEN } from '../../../../subjects/tikv/observe/port-memory.js';
 import { lookAtPorts } from '../../../../subjects/tikv/observe/store-looks.js';
@@ -95,7 +95,7 @@ describe('a PD that speaks TLS and asks who calls', () => {
       ports: EVERY_PORT_IS_OPEN,
     });
     expect(ports.get('kv')?.reach).toMatchObject({ known: true, value: { kind: 'answers', status: 200 } });
-    const http = createHttpDoor({ inventory, pd, requestMs: 30_000, access });
+    const http = createApiClient({ inventory, pd, requestMs: 30_000, access });
     const call = { kind: 'http', api: 'tikv-status', node: 'kv', method: 'GET', path: '/config' } as const;
     expect(await http(call)).toMatchObject({ status: 200, node: 'kv' });
     expect(seen.slice(-2).map(({ authorization }) => authorization)).toEqual([undefined, undefined]);

@@ -3,7 +3,7 @@ import { gap, known, type Reading } from '../../../../src/domain/monitor/reading
 import type { TikvInventory } from '../../../../subjects/tikv/inventory.js';
 import { type Discovered, discover, unseenInventory } from '../../../../subjects/tikv/observe/discover.js';
 import { createFleetObserver, type Found } from '../../../../subjects/tikv/observe/fleet-eyes.js';
-import { doorsTo, openDoors } from '../../../../subjects/tikv/observe/pd-doors.js';
+import { listPdEndpoints, filterUsableEndpoints } from '../../../../subjects/tikv/observe/pd-doors.js';
 import type { TikvState } from '../../../../subjects/tikv/picture.js';
 import { refusingServer } from '../../../support/http-server.js';
 import { withRecordedPds } from '../../../support/recorded-pd.js';
@@ -107,17 +107,17 @@ describe('the way to PD', () => {
   it('stays the one that was given, beside the address that its member advertises', async () => {
     const { pd } = await inventoryOf([await tells([])]);
     expect(pd).toEqual([{ name: 'pd-a', clientUrl: 'http://10.0.9.9:2379' }]);
-    const [given, ...others] = doorsTo(pd, ['http://127.0.0.1:2379']);
+    const [given, ...others] = listPdEndpoints(pd, ['http://127.0.0.1:2379']);
     expect(given).toEqual({ name: '127.0.0.1:2379', clientUrl: 'http://127.0.0.1:2379' });
     expect(others).toEqual([{ name: 'pd-a', clientUrl: 'http://10.0.9.9:2379', isAdvertised: true }]);
   });
 
   it('is never past a proxy that wants a token', () => {
-    const doors = doorsTo([{ name: 'pd-a', clientUrl: 'http://10.0.9.9:2379' }], ['https://proxy.example.com']);
-    expect(openDoors(doors, { token: 's3' })).toEqual([
+    const doors = listPdEndpoints([{ name: 'pd-a', clientUrl: 'http://10.0.9.9:2379' }], ['https://proxy.example.com']);
+    expect(filterUsableEndpoints(doors, { token: 's3' })).toEqual([
       { name: 'proxy.example.com', clientUrl: 'https://proxy.example.com' },
     ]);
-    expect(openDoors(doors, {})).toHaveLength(2);
+    expect(filterUsableEndpoints(doors, {})).toHaveLength(2);
   });
 
   it('is on the host of the member when that tells a wildcard', async () => {
