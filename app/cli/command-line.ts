@@ -5,7 +5,7 @@ import { nextStep } from './next-step.js';
 import { createProgram, pathOf } from './program.js';
 import type { Screen } from './screen.js';
 import { asSilence } from './silence.js';
-import { verbNamed } from './verb-named.js';
+import { findSubcommand } from './verb-named.js';
 import { wrap } from './wrap.js';
 
 /** Runs one command line and returns its exit code. Every failure becomes a message and an exit code. */
@@ -15,7 +15,7 @@ export async function runCommandLine(argv: readonly string[], screen: Screen): P
     code = ended;
   };
   const program = createProgram({ screen, done });
-  const { verb, rest } = verbNamed(program, argv[0] === 'help' ? argv.slice(1) : argv);
+  const { verb, rest } = findSubcommand(program, argv[0] === 'help' ? argv.slice(1) : argv);
   try {
     if (wantsHelp(argv, { verb, rest })) verb.outputHelp();
     else await program.parseAsync([...(argv[0] === 'help' ? rest : argv)], { from: 'user' });
@@ -26,7 +26,7 @@ export async function runCommandLine(argv: readonly string[], screen: Screen): P
 }
 
 /** Checks for `help COMMAND`, or for a command group given without a subcommand. */
-function wantsHelp(argv: readonly string[], { verb, rest }: ReturnType<typeof verbNamed>): boolean {
+function wantsHelp(argv: readonly string[], { verb, rest }: ReturnType<typeof findSubcommand>): boolean {
   return rest.length === 0 && (argv[0] === 'help' || verb.commands.length > 0);
 }
 

@@ -6,7 +6,7 @@ import { inTime } from '../../src/telemetry/in-time.js';
 import { readInstance } from '../instance/process/instance.js';
 import { EXIT } from './exit-codes.js';
 import type { Screen } from './screen.js';
-import { verbNamed } from './verb-named.js';
+import { findSubcommand } from './verb-named.js';
 
 interface Offer {
   readonly value: string;
@@ -20,7 +20,7 @@ interface Offer {
 export async function complete(words: readonly string[], program: Command, screen: Screen): Promise<number> {
   const [, option, typed = words.at(-1) ?? ''] = /^(--[\w-]+)=(.*)$/.exec(words.at(-1) ?? '') ?? [];
   const before = [...words.slice(0, -1), ...(option ? [option] : [])].filter((word) => word !== '=');
-  const { verb, rest } = verbNamed(program, before);
+  const { verb, rest } = findSubcommand(program, before);
   const wanted = wantedBy(verb, rest);
   const offers =
     wanted === null && typed.startsWith('-') ? optionsOf(verb) : await offersFor(verb, { wanted, rest, before });

@@ -22,7 +22,7 @@ export interface DecideOptions {
  * Implements `medic decide T`. On a terminal, shows the approval card and prompts for a decision. Otherwise only prints
  * the card and exits with 8 (waiting for a person).
  */
-export const decideVerb = (
+export const runDecideCommand = (
   text: string,
   options: DecideOptions,
   screen: Screen,
@@ -52,7 +52,7 @@ export function answerOrAsk(
   const { reason, print } = options;
   if (reason !== undefined) return decide(answer, text, { ...options, reason }, screen);
   const dialogue = print ? null : terminalDialogue(screen);
-  if (dialogue) return decideVerb(text, options, screen, dialogue);
+  if (dialogue) return runDecideCommand(text, options, screen, dialogue);
   const words = `${answer} needs --reason ${print ? 'with --print' : 'where nobody can be asked'}`;
   throw new MedicError('MEDIC_USAGE', words, `See \`./medic ${answer} --help\`.`);
 }

@@ -1,6 +1,6 @@
 import type { Command } from '@commander-js/extra-typings';
 import { typedCommand } from './typed-command.js';
-import { verbNamed } from './verb-named.js';
+import { findSubcommand } from './verb-named.js';
 
 const TYPED = /`\.\/medic ([^`]+)`/g;
 
@@ -24,5 +24,5 @@ export function nextStep(
 
 function takes(program: Command, words: string, option: string): boolean {
   if (words.includes(` --${option}`) || / --help\b/.test(words)) return false;
-  return verbNamed(program, words.split(' ')).verb.options.some(({ long }) => long === `--${option}`);
+  return findSubcommand(program, words.split(' ')).verb.options.some(({ long }) => long === `--${option}`);
 }

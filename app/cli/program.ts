@@ -1,21 +1,21 @@
 import { Command } from '@commander-js/extra-typings';
-import { addAgentVerbs } from './commands/agent.js';
-import { addChaosVerbs } from './commands/chaos.js';
-import { addCompletionVerbs } from './commands/completion.js';
-import { addDecidingVerbs } from './commands/deciding.js';
-import { addEvalVerbs } from './commands/eval.js';
-import { addIdentityVerbs } from './commands/identity.js';
-import { addKnowledgeVerbs } from './commands/knowledge.js';
-import { addLabVerbs } from './commands/lab.js';
-import { addMaintenanceVerbs } from './commands/maintenance.js';
-import type { VerbDeps } from './commands/options.js';
-import { addPlaybookVerbs } from './commands/playbook.js';
-import { addPolicyVerbs } from './commands/policy.js';
-import { addPromptVerbs } from './commands/prompts.js';
-import { addReadingVerbs } from './commands/reading.js';
-import { addRunningVerbs } from './commands/running.js';
-import { addSayingVerbs } from './commands/saying.js';
-import { addWhatIfVerbs } from './commands/whatif.js';
+import { addAgentCommands } from './commands/agent.js';
+import { addChaosCommands } from './commands/chaos.js';
+import { addCompletionCommands } from './commands/completion.js';
+import { addDecisionCommands } from './commands/deciding.js';
+import { addEvalCommands } from './commands/eval.js';
+import { addIdentityCommands } from './commands/identity.js';
+import { addKnowledgeCommands } from './commands/knowledge.js';
+import { addLabCommands } from './commands/lab.js';
+import { addMaintenanceCommands } from './commands/maintenance.js';
+import type { CommandDeps } from './commands/options.js';
+import { addPlaybookCommands } from './commands/playbook.js';
+import { addPolicyCommands } from './commands/policy.js';
+import { addPromptCommands } from './commands/prompts.js';
+import { addReadOnlyCommands } from './commands/reading.js';
+import { addLifecycleCommands } from './commands/running.js';
+import { addControlCommands } from './commands/saying.js';
+import { addWhatIfCommands } from './commands/whatif.js';
 import { MEDIC } from './typed-command.js';
 import { VERSION } from './version.js';
 
@@ -42,7 +42,7 @@ Exit codes: 0 done, 1 failure, 2 not understood, 3 findings, 4 nothing answers,
  * Registers all commands. Parsing is separate from execution, so each command is a function of its options and a
  * screen.
  */
-export function createProgram(deps: VerbDeps): Command {
+export function createProgram(deps: CommandDeps): Command {
   const { screen } = deps;
   const program = new Command('medic')
     .description('On-call operator for stateful services')
@@ -53,22 +53,22 @@ export function createProgram(deps: VerbDeps): Command {
     .addHelpText('after', FOOT)
     .showSuggestionAfterError()
     .exitOverride();
-  addRunningVerbs(program, deps);
-  addReadingVerbs(program, deps);
-  addAgentVerbs(program, deps);
-  addPolicyVerbs(program, deps);
-  addPlaybookVerbs(program, deps);
-  addKnowledgeVerbs(program, deps);
-  addPromptVerbs(program, deps);
-  addWhatIfVerbs(program, deps);
-  addDecidingVerbs(program, deps);
-  addSayingVerbs(program, deps);
-  addIdentityVerbs(program, deps);
-  addMaintenanceVerbs(program, deps);
-  addLabVerbs(program, deps);
-  addChaosVerbs(program, deps);
-  addEvalVerbs(program, deps);
-  addCompletionVerbs(program, deps);
+  addLifecycleCommands(program, deps);
+  addReadOnlyCommands(program, deps);
+  addAgentCommands(program, deps);
+  addPolicyCommands(program, deps);
+  addPlaybookCommands(program, deps);
+  addKnowledgeCommands(program, deps);
+  addPromptCommands(program, deps);
+  addWhatIfCommands(program, deps);
+  addDecisionCommands(program, deps);
+  addControlCommands(program, deps);
+  addIdentityCommands(program, deps);
+  addMaintenanceCommands(program, deps);
+  addLabCommands(program, deps);
+  addChaosCommands(program, deps);
+  addEvalCommands(program, deps);
+  addCompletionCommands(program, deps);
   return program as unknown as Command;
 }
 

@@ -6,7 +6,7 @@ import { printJson, type Screen } from './screen.js';
 import { withSession } from './session.js';
 import { createNarrativePrinter } from './story-printer.js';
 
-export interface ReplayVerbOptions {
+export interface ReplayCommandOptions {
   readonly home: string;
   readonly json?: boolean;
   /** The last turn to print. Defaults to all turns. */
@@ -17,7 +17,7 @@ export interface ReplayVerbOptions {
  * Implements `medic replay ID|FILE`. Runs the workflow code on the recorded history and prints its decisions, turn by
  * turn.
  */
-export async function replayVerb(what: string, options: ReplayVerbOptions, screen: Screen): Promise<number> {
+export async function runReplayCommand(what: string, options: ReplayCommandOptions, screen: Screen): Promise<number> {
   const recorded = await withSession(placeOf(what, options, screen), (session) =>
     recordOf(what, session, options.home),
   );

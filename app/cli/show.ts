@@ -11,7 +11,7 @@ import { fitted } from './fitted.js';
 import { printJson, type Screen } from './screen.js';
 import { withSession } from './session.js';
 import { waitsFor } from './tickets.js';
-import { verbLines } from './verb-lines.js';
+import { formatTicketCommands } from './verb-lines.js';
 
 export interface ShowOptions {
   readonly home: string;
@@ -55,6 +55,6 @@ function ends({ ticket, home }: TicketView): readonly Section[] {
   const { id, phase } = ticket;
   return [
     ...(isClosed(phase) ? [['report', [join(resolve(home), 'tickets', `${id.replace('/', '-')}.md`)]] as const] : []),
-    ['you can', verbLines(ticket, home)],
+    ['you can', formatTicketCommands(ticket, home)],
   ];
 }

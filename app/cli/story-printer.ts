@@ -4,7 +4,7 @@ import type { Phase } from '../../src/domain/ticket/phases.js';
 import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import { beginning, ending, printParagraph, printSection } from './paragraph.js';
 import type { Screen } from './screen.js';
-import { verbLines } from './verb-lines.js';
+import { formatTicketCommands } from './verb-lines.js';
 
 /** Prints one ticket's timeline for the demo, `watch`, `trail` and `replay`. */
 export interface NarrativePrinter {
@@ -62,7 +62,7 @@ export function createNarrativePrinter(screen: Screen, { start, depth, answerabl
       printTold(event, right);
       const phase = PHASE_OF[event.type];
       if (answerable && phase && screen.isTty)
-        printSection(screen, 'you can', verbLines({ id: answerable.id, phase }, answerable.home));
+        printSection(screen, 'you can', formatTicketCommands({ id: answerable.id, phase }, answerable.home));
     },
   };
 }

@@ -26,7 +26,7 @@ import { type Session, withSession } from './session.js';
 import { thinkingOf } from './thinking.js';
 import { printWhatIf } from './whatif-screen.js';
 
-export interface WhatIfVerbOptions {
+export interface WhatIfCommandOptions {
   readonly home: string;
   readonly at: number;
   readonly set: readonly Replacement[];
@@ -47,7 +47,7 @@ export interface Replacement {
  * Implements `medic whatif ID|FILE --at TURN`. Reruns a recorded ticket from a given turn with different inputs, and
  * reports where it diverges from the recording. Exits with 3 if it diverges. The subject is never queried or changed.
  */
-export async function whatIfVerb(what: string, options: WhatIfVerbOptions, screen: Screen): Promise<number> {
+export async function runWhatIfCommand(what: string, options: WhatIfCommandOptions, screen: Screen): Promise<number> {
   if (options.reasoner) await checkReasoner(options.reasoner, { env: process.env, home: options.home });
   const sandboxes = await createSandboxes({ bundlePath: workflowBundlePath() });
   try {
@@ -68,7 +68,7 @@ const hasParted = ({ divergence, end }: WhatIf): boolean => divergence !== null 
 
 async function inputsOf(
   record: TicketRecord,
-  options: WhatIfVerbOptions,
+  options: WhatIfCommandOptions,
   session: Session,
 ): Promise<Omit<WhatIfOptions, 'sandboxes'>> {
   const recording = readRecording(record);
@@ -98,7 +98,7 @@ const bodyOf = (evidence: EvidenceId, file: string): Promise<string> =>
   });
 
 interface ThinkingFor {
-  readonly options: WhatIfVerbOptions;
+  readonly options: WhatIfCommandOptions;
   readonly session: Session;
   readonly evidence: WhatIfOptions['evidence'];
 }
@@ -138,7 +138,7 @@ interface Ruled {
  */
 async function ruleOf(
   { recording, isFile }: Ruled,
-  { policy: file, home }: WhatIfVerbOptions,
+  { policy: file, home }: WhatIfCommandOptions,
 ): Promise<WhatIfOptions['rule']> {
   const files = contentFiles();
   const [{ policy }, agent] = await Promise.all([loadPolicy(file ?? files.policyFile), loadAgent(files.agentFile)]);

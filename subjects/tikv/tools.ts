@@ -16,7 +16,7 @@ const PD_CTL: Reader = {
 };
 
 /** Without an id `region` is a list of all there are, which is as much as the cluster holds. */
-const PD_VERBS: Readonly<Record<string, Reader>> = {
+const PD_SUBCOMMANDS: Readonly<Record<string, Reader>> = {
   'cluster|health|member|ping|label|service-gc-safepoint|min-resolved-ts|store|stores': {},
   'member leader show, cluster status, store limit, stores show, stores show limit, scheduler show, operator show': {},
   'hot (read|write|store), config placement-rules show, unsafe remove-failed-stores show': { operands: [ID] },
@@ -34,7 +34,7 @@ const TIKV_CTL: Reader = {
   only: ({ given }): Finding => (given.some(({ name }) => name === 'host' || name === 'pd') ? 'reads' : 'unknown'),
 };
 
-const TIKV_VERBS: Readonly<Record<string, Reader>> = {
+const TIKV_SUBCOMMANDS: Readonly<Record<string, Reader>> = {
   'store|cluster|metrics': { values: { t: WORD } },
   'size|region-properties': { values: { 'r region c cf': /^[\w,]+$/ } },
   'raft region': { values: { 'r region': /^[\d,]+$/ }, must: 'r' },
@@ -49,10 +49,10 @@ const ETCD: Reader = {
 const TIUP: Reader = { values: { 'R role N node format': /^[\w.:,-]+$/ }, longs: ['version', 'uptime'] };
 
 export const ASKING_TOOLS: readonly CommandClassifier[] = [
-  ...buildSubcommandClassifiers('pd-ctl', PD_CTL, PD_VERBS),
-  ...buildSubcommandClassifiers('tiup', PD_CTL, behind(String.raw`ctl(:v?[\w.-]+)? pd`, PD_VERBS)),
-  ...buildSubcommandClassifiers('tikv-ctl', TIKV_CTL, TIKV_VERBS),
-  ...buildSubcommandClassifiers('tiup', TIKV_CTL, behind(String.raw`ctl(:v?[\w.-]+)? tikv`, TIKV_VERBS)),
+  ...buildSubcommandClassifiers('pd-ctl', PD_CTL, PD_SUBCOMMANDS),
+  ...buildSubcommandClassifiers('tiup', PD_CTL, behind(String.raw`ctl(:v?[\w.-]+)? pd`, PD_SUBCOMMANDS)),
+  ...buildSubcommandClassifiers('tikv-ctl', TIKV_CTL, TIKV_SUBCOMMANDS),
+  ...buildSubcommandClassifiers('tiup', TIKV_CTL, behind(String.raw`ctl(:v?[\w.-]+)? tikv`, TIKV_SUBCOMMANDS)),
   ...buildSubcommandClassifiers('etcdctl', ETCD, {
     'endpoint (status|health|hashkv), (member|alarm) list, version': {},
   }),

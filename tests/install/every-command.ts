@@ -4,7 +4,7 @@ import { expect } from '@jest/globals';
 import { EXIT } from '../../app/cli/exit-codes.js';
 import { createProgram } from '../../app/cli/program.js';
 import { createScreen } from '../../app/cli/screen.js';
-import { verbNamed } from '../../app/cli/verb-named.js';
+import { findSubcommand } from '../../app/cli/verb-named.js';
 import { until } from '../support/until.js';
 import type { Place } from './installed.js';
 
@@ -30,7 +30,7 @@ function createSession(place: Place) {
   const ran = new Set<string>();
   const toArguments = (line: string) => {
     const args = line.split(' ');
-    ran.add(getName(verbNamed(program, args).verb));
+    ran.add(getName(findSubcommand(program, args).verb));
     return args;
   };
 

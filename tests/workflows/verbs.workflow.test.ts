@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { runCommandLine } from '../../app/cli/command-line.js';
-import { decideVerb } from '../../app/cli/decide.js';
+import { runDecideCommand } from '../../app/cli/decide.js';
 import { openInstance } from '../../app/instance/process/instance.js';
 import { subjectOf, ticketWorkflowId } from '../../src/domain/ids.js';
 import { getDispatcherId, MESSAGES } from '../../workflows/contract.js';
@@ -79,7 +79,7 @@ it('the verbs of a person show the card, amend, take and give back', async () =>
     const lines = ['e 2', 't', 'mine'];
     const { screen, out } = paper({ columns: 80 });
     const dialogue = { ask: async () => lines.shift() ?? null };
-    expect(await decideVerb(id, { home, by: 'ana' }, screen, dialogue)).toBe(0);
+    expect(await runDecideCommand(id, { home, by: 'ana' }, screen, dialogue)).toBe(0);
     expect(out().slice(-2)).toEqual(['seen', `${id} take sent`]);
     await inPhase(ticket, 'escalated');
     await until('who has it', async () => {

@@ -1,9 +1,9 @@
 import { Option } from '@commander-js/extra-typings';
 import { speaker } from '../speaker.js';
-import { byOption, configOption, homeOption, jsonOption, type Parent, type VerbDeps } from './options.js';
+import { byOption, configOption, homeOption, jsonOption, type Parent, type CommandDeps } from './options.js';
 
 /** Registers `agent list`, `agent run` and `route`. */
-export function addAgentVerbs(parent: Parent, { screen, done }: VerbDeps): void {
+export function addAgentCommands(parent: Parent, { screen, done }: CommandDeps): void {
   const agent = parent
     .command('agent')
     .helpGroup('Run:')

@@ -5,14 +5,14 @@ import {
   machinesOption,
   type Parent,
   typeOption,
-  type VerbDeps,
+  type CommandDeps,
   wholeNumber,
 } from './options.js';
 
 const ASKED = { confirm: 'is its effect there?', truth: 'is the fault still there?', heal: 'undo it' } as const;
 
 /** Registers `chaos list`, `inject`, `matrix`, `confirm`, `truth` and `heal`. */
-export function addChaosVerbs(parent: Parent, { screen, done }: VerbDeps): void {
+export function addChaosCommands(parent: Parent, { screen, done }: CommandDeps): void {
   const chaos = parent
     .command('chaos')
     .helpGroup('Practise:')

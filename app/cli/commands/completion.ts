@@ -1,8 +1,8 @@
 import { Argument, type Command } from '@commander-js/extra-typings';
-import type { Parent, VerbDeps } from './options.js';
+import type { Parent, CommandDeps } from './options.js';
 
 /** Registers `completion`, and `complete`, which the completion scripts call. */
-export function addCompletionVerbs(parent: Parent, { screen, done }: VerbDeps): void {
+export function addCompletionCommands(parent: Parent, { screen, done }: CommandDeps): void {
   parent
     .command('completion')
     .helpGroup('Run:')

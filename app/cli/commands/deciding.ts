@@ -1,7 +1,7 @@
-import { byOption, homeOption, identityOption, type Parent, unsignedOption, type VerbDeps } from './options.js';
+import { byOption, homeOption, identityOption, type Parent, unsignedOption, type CommandDeps } from './options.js';
 
 /** Registers `decide`, `amend`, `patch` and `take`, for tickets that are waiting for a person. */
-export function addDecidingVerbs(parent: Parent, { screen, done }: VerbDeps): void {
+export function addDecisionCommands(parent: Parent, { screen, done }: CommandDeps): void {
   parent
     .command('decide <ticket>')
     .helpGroup('Say:')
@@ -9,8 +9,8 @@ export function addDecidingVerbs(parent: Parent, { screen, done }: VerbDeps): vo
     .addOption(byOption())
     .addOption(homeOption())
     .action(async (ticket, options) => {
-      const { decideVerb } = await import('../decide.js');
-      done(await decideVerb(ticket, options, screen));
+      const { runDecideCommand } = await import('../decide.js');
+      done(await runDecideCommand(ticket, options, screen));
     });
   parent
     .command('amend <ticket>')

@@ -1,9 +1,9 @@
 import { Option } from '@commander-js/extra-typings';
 import { speaker } from '../speaker.js';
-import { byOption, configOption, homeOption, jsonOption, type Parent, type VerbDeps } from './options.js';
+import { byOption, configOption, homeOption, jsonOption, type Parent, type CommandDeps } from './options.js';
 
 /** Registers `knowledge search`, `add`, `check`, `forget` and `publish`. */
-export function addKnowledgeVerbs(parent: Parent, { screen, done }: VerbDeps): void {
+export function addKnowledgeCommands(parent: Parent, { screen, done }: CommandDeps): void {
   const knowledge = parent
     .command('knowledge')
     .helpGroup('Read:')

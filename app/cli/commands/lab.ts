@@ -7,11 +7,11 @@ import {
   programOption,
   storesOption,
   typeOption,
-  type VerbDeps,
+  type CommandDeps,
 } from './options.js';
 
 /** Registers `lab up`, `lab down` and `lab status`. */
-export function addLabVerbs(parent: Parent, { screen, done }: VerbDeps): void {
+export function addLabCommands(parent: Parent, { screen, done }: CommandDeps): void {
   const lab = parent.command('lab').helpGroup('Practise:').description('up, down, status: services to practise on');
   lab
     .command('up')

@@ -6,11 +6,11 @@ import {
   type Parent,
   subjectOption,
   unsignedOption,
-  type VerbDeps,
+  type CommandDeps,
 } from './options.js';
 
 /** Registers `maintenance`, `maintenance list` and `maintenance end`. */
-export function addMaintenanceVerbs(parent: Parent, { screen, done }: VerbDeps): void {
+export function addMaintenanceCommands(parent: Parent, { screen, done }: CommandDeps): void {
   const maintenance = parent
     .command('maintenance')
     .helpGroup('Say:')

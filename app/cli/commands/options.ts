@@ -12,7 +12,7 @@ export type Parent = Pick<Command, 'command'>;
  * Dependencies of the commands. `done` receives the exit code of the command that ran. Each command imports its code
  * lazily, so that help and usage errors do not wait the second that Temporal's SDK takes to load.
  */
-export interface VerbDeps {
+export interface CommandDeps {
   readonly screen: Screen;
   readonly done: (code: number) => void;
 }

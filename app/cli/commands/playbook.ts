@@ -1,7 +1,7 @@
-import { configOption, homeOption, jsonOption, type Parent, type VerbDeps } from './options.js';
+import { configOption, homeOption, jsonOption, type Parent, type CommandDeps } from './options.js';
 
 /** Registers `playbook list`, `show`, `check` and `run`. */
-export function addPlaybookVerbs(parent: Parent, { screen, done }: VerbDeps): void {
+export function addPlaybookCommands(parent: Parent, { screen, done }: CommandDeps): void {
   const playbook = parent
     .command('playbook')
     .helpGroup('Read:')

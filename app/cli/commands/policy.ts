@@ -1,8 +1,8 @@
 import { Option } from '@commander-js/extra-typings';
-import { configOption, homeOption, jsonOption, type Parent, type VerbDeps, wholeNumber } from './options.js';
+import { configOption, homeOption, jsonOption, type Parent, type CommandDeps, wholeNumber } from './options.js';
 
 /** Registers `policy explain`, `policy test` and `trust`, which suggests actions to pre-approve. */
-export function addPolicyVerbs(parent: Parent, { screen, done }: VerbDeps): void {
+export function addPolicyCommands(parent: Parent, { screen, done }: CommandDeps): void {
   const policy = parent
     .command('policy')
     .helpGroup('Read:')

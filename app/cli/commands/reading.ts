@@ -1,12 +1,12 @@
 import { Option } from '@commander-js/extra-typings';
-import { configOption, homeOption, jsonOption, type Parent, type VerbDeps, wholeNumber } from './options.js';
+import { configOption, homeOption, jsonOption, type Parent, type CommandDeps, wholeNumber } from './options.js';
 import { reasonerOption } from './reasoner-option.js';
 
 /**
  * Registers `tickets`, `show`, `watch`, `timeline`, `replay`, `export` and `import`, which also work on the archive,
  * plus `budget`, `ask` and `mcp`.
  */
-export function addReadingVerbs(parent: Parent, { screen, done }: VerbDeps): void {
+export function addReadOnlyCommands(parent: Parent, { screen, done }: CommandDeps): void {
   parent
     .command('tickets')
     .helpGroup('Read:')
@@ -57,8 +57,8 @@ export function addReadingVerbs(parent: Parent, { screen, done }: VerbDeps): voi
     .addOption(homeOption())
     .addOption(jsonOption())
     .action(async (what, options) => {
-      const { replayVerb } = await import('../replay.js');
-      done(await replayVerb(what, options, screen));
+      const { runReplayCommand } = await import('../replay.js');
+      done(await runReplayCommand(what, options, screen));
     });
   parent
     .command('export <ticket> [file]')

@@ -13,12 +13,12 @@ import {
   programOption,
   storesOption,
   typeOption,
-  type VerbDeps,
+  type CommandDeps,
 } from './options.js';
 import { reasonerOption } from './reasoner-option.js';
 
 /** Registers `demo`, `up`, `worker`, `status`, `down`, `observe`, `init`, `notify test` and `doctor`. */
-export function addRunningVerbs(parent: Parent, { screen, done }: VerbDeps): void {
+export function addLifecycleCommands(parent: Parent, { screen, done }: CommandDeps): void {
   parent
     .command('demo')
     .helpGroup('Run:')

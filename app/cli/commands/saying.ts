@@ -7,7 +7,7 @@ import {
   type Parent,
   subjectOption,
   unsignedOption,
-  type VerbDeps,
+  type CommandDeps,
   wholeNumber,
 } from './options.js';
 
@@ -15,7 +15,7 @@ import {
  * Registers `approve`, `deny`, `hint`, `abort`, `close`, `reset`, `freeze` and `unfreeze`, which all need a running
  * instance.
  */
-export function addSayingVerbs(parent: Parent, { screen, done }: VerbDeps): void {
+export function addControlCommands(parent: Parent, { screen, done }: CommandDeps): void {
   for (const answer of ['approve', 'deny'] as const)
     parent
       .command(`${answer} <ticket>`)

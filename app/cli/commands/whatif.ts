@@ -1,11 +1,11 @@
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import { type EvidenceId, evidenceId } from '../../../src/domain/ids.js';
 import type { Replacement } from '../whatif.js';
-import { homeOption, jsonOption, type Parent, type VerbDeps, wholeNumber } from './options.js';
+import { homeOption, jsonOption, type Parent, type CommandDeps, wholeNumber } from './options.js';
 import { otherReasonerOption } from './reasoner-option.js';
 
 /** Registers `whatif` and `backtest`. */
-export function addWhatIfVerbs(parent: Parent, { screen, done }: VerbDeps): void {
+export function addWhatIfCommands(parent: Parent, { screen, done }: CommandDeps): void {
   parent
     .command('whatif <ticket-or-file>')
     .helpGroup('Read:')
@@ -24,10 +24,10 @@ export function addWhatIfVerbs(parent: Parent, { screen, done }: VerbDeps): void
     .addOption(homeOption())
     .addOption(jsonOption())
     .action(async (what, { approve, deny, model, ...options }) => {
-      const { whatIfVerb } = await import('../whatif.js');
+      const { runWhatIfCommand } = await import('../whatif.js');
       const answer = approve ? 'approve' : deny ? 'deny' : null;
       const reasoner = model === undefined ? options.reasoner : ({ kind: 'claude', model } as const);
-      done(await whatIfVerb(what, { ...options, answer, reasoner }, screen));
+      done(await runWhatIfCommand(what, { ...options, answer, reasoner }, screen));
     });
   parent
     .command('backtest [bundle...]')

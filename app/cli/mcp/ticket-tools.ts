@@ -4,7 +4,7 @@ import { MedicError } from '../../../src/domain/errors.js';
 import { createFileStore } from '../../../src/evidence/file-store.js';
 import { untrusted } from '../../../src/reasoner/claude/untrusted.js';
 import type { Decision } from '../../../workflows/contract.js';
-import { decideVerb } from '../decide.js';
+import { runDecideCommand } from '../decide.js';
 import { EXIT } from '../exit-codes.js';
 import { sendDecision } from '../messages.js';
 import type { Screen } from '../screen.js';
@@ -57,7 +57,7 @@ export const TICKET_TOOLS = [
     description:
       'The decision card: each command that would run, why, its risk, how it is taken back, who may approve.',
     input: { ticket: Ticket },
-    run: ({ ticket }, { home, screen }) => decideVerb(ticket, { home }, screen, null),
+    run: ({ ticket }, { home, screen }) => runDecideCommand(ticket, { home }, screen, null),
   }),
   tool({
     name: 'hand_in_answer',

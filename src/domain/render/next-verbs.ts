@@ -2,13 +2,13 @@ import { isClosed } from '../ticket/phases.js';
 import type { Ticket } from '../ticket/ticket.js';
 
 /** A command, as typed after `medic`, and its purpose. */
-export interface NextVerb {
+export interface NextCommand {
   readonly words: string;
   readonly what: string;
 }
 
 /** Returns the commands that currently apply to a ticket, most likely first. */
-export function nextVerbs({ id, phase, taken }: Pick<Ticket, 'id' | 'phase' | 'taken'>): readonly NextVerb[] {
+export function listNextCommands({ id, phase, taken }: Pick<Ticket, 'id' | 'phase' | 'taken'>): readonly NextCommand[] {
   const timeline = { words: `timeline ${id}`, what: 'all that happened' };
   const hint = { words: `hint ${id} TEXT`, what: 'say what you know or did; Medic goes on from there' };
   const close = { words: `close ${id} --reason TEXT`, what: 'end it' };

@@ -5,7 +5,7 @@ import type { Ticket } from '../ticket/ticket.js';
 import type { TimelineEvent } from '../ticket/trail.js';
 import { boardLines } from './board-lines.js';
 import type { Section } from './card.js';
-import { nextVerbs } from './next-verbs.js';
+import { listNextCommands } from './next-verbs.js';
 import { inColumns, overview } from './overview.js';
 import { seconds, tell, tellEvidence } from './story.js';
 
@@ -14,7 +14,7 @@ import { seconds, tell, tellEvidence } from './story.js';
  * first line can be read on its own.
  */
 export function writeBrief(ticket: Ticket, reason: string): string {
-  const verbs = nextVerbs({ ...ticket, phase: 'escalated' }).map(({ words, what }) => `./medic ${words}  (${what})`);
+  const verbs = listNextCommands({ ...ticket, phase: 'escalated' }).map(({ words, what }) => `./medic ${words}  (${what})`);
   return [
     `${ticket.id} needs a person: ${reason}`,
     '',

@@ -48,7 +48,7 @@ const LOG: Reader = {
 
 const NAMES: Reader = { longs: ['all', 'tags', 'always', 'long', 'contains', 'list'], operands: [inRepository] };
 
-const VERBS: Readonly<Record<string, Reader>> = {
+const SUBCOMMANDS: Readonly<Record<string, Reader>> = {
   'log, show': LOG,
   diff: DIFF,
   grep: {
@@ -86,7 +86,7 @@ const VERBS: Readonly<Record<string, Reader>> = {
  * Classifiers for read-only git commands on the source host. Anywhere else, repository configuration could make git run
  * anything.
  */
-export const GIT_CLASSIFIERS: readonly CommandClassifier[] = buildSubcommandClassifiers('git', { order: 'mixed' }, VERBS).map((row) => ({
+export const GIT_CLASSIFIERS: readonly CommandClassifier[] = buildSubcommandClassifiers('git', { order: 'mixed' }, SUBCOMMANDS).map((row) => ({
   ...row,
   classify: (argv, host, inventory) => {
     const [program, ...words] = argv.words.filter(({ text }, at) => at !== 1 || text !== '--no-pager');

@@ -120,7 +120,7 @@ function askedOfNames(text: string, inventory: Inventory): Finding {
 const SHOWS = { operands: ['text'] } as const satisfies Reader;
 const LINK = '(address|addr?|a|link|l|route|ro?|neighbour|neigh|n|rule|maddress|maddr|tunnel|netns)';
 
-export const NETWORK_VERBS: readonly CommandClassifier[] = [
+export const NETWORK_CLASSIFIERS: readonly CommandClassifier[] = [
   ...buildSubcommandClassifiers(
     'ip',
     {

@@ -139,10 +139,10 @@ export const buildSubcommandClassifiers = (
   Object.entries(verbs).flatMap(([names, reader]) =>
     names
       .split(', ')
-      .flatMap((name) => buildProgramClassifiers({ [program]: withVerb(name.split(' ').filter(Boolean), common, reader) })),
+      .flatMap((name) => buildProgramClassifiers({ [program]: withSubcommand(name.split(' ').filter(Boolean), common, reader) })),
   );
 
-function withVerb(verb: readonly string[], common: Reader, reader: Reader): Reader {
+function withSubcommand(verb: readonly string[], common: Reader, reader: Reader): Reader {
   const operands = typeof reader.operands === 'function' ? [] : (reader.operands ?? []);
   return {
     ...common,

@@ -1,6 +1,6 @@
 import type { Inventory } from '../inventory.js';
 import { LOG_READERS } from '../readers/files.js';
-import { NETWORK_READERS, NETWORK_VERBS } from '../readers/network.js';
+import { NETWORK_READERS, NETWORK_CLASSIFIERS } from '../readers/network.js';
 import { buildProgramClassifiers } from '../readers/reader.js';
 import { SERVICE_CLASSIFIERS } from '../readers/services.js';
 import { SYSTEM_READERS } from '../readers/system.js';
@@ -19,7 +19,7 @@ const ENVIRONMENT = query('it shows the environment, where secrets may stand');
 
 /** Programs that shut down or restart a whole host, whether Medic's own or another. */
 const HOST_ENDERS = ['reboot', 'shutdown', 'poweroff', 'halt', 'kexec', 'telinit'];
-const ENDING_VERBS =
+const SHUTDOWN_SUBCOMMANDS =
   /^(reboot|soft-reboot|poweroff|halt|kexec|exit|isolate|rescue|emergency|suspend|hibernate|hybrid-sleep|switch-root)$/;
 const BY_NAME = ['pkill', 'killall', 'skill', 'fuser'];
 
@@ -44,7 +44,7 @@ export const OTHER_CLASSIFIERS: readonly CommandClassifier[] = [
   createClassifier('xargs', ({ words }) => (readsArguments(words.slice(1)) ? READ : null)),
   createClassifier('cd', ({ words }) => (words.length === 2 && words.slice(1).every(isReadable) ? READ : null)),
   createClassifier('systemctl', ({ words }) =>
-    words.some(({ text }) => ENDING_VERBS.test(text)) ? forbid('it takes the whole host away') : null,
+    words.some(({ text }) => SHUTDOWN_SUBCOMMANDS.test(text)) ? forbid('it takes the whole host away') : null,
   ),
   ...HOST_ENDERS.map((program) => createClassifier(program, () => forbid('it takes the whole host away'))),
   ...BY_NAME.map((program) =>
@@ -81,7 +81,7 @@ const readsArguments = (args: readonly Word[]): boolean =>
 /** Programs that are safe to run as root, because the only file contents that they show are logs. */
 const AS_ROOT: readonly CommandClassifier[] = [
   ...buildProgramClassifiers({ ...SYSTEM_READERS, ...NETWORK_READERS, ...LOG_READERS }),
-  ...NETWORK_VERBS,
+  ...NETWORK_CLASSIFIERS,
   ...SERVICE_CLASSIFIERS,
 ];
 

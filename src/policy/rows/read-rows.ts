@@ -1,6 +1,6 @@
 import { FILE_READERS } from '../readers/files.js';
 import { FIND_CLASSIFIER } from '../readers/find.js';
-import { NETWORK_READERS, NETWORK_VERBS } from '../readers/network.js';
+import { NETWORK_READERS, NETWORK_CLASSIFIERS } from '../readers/network.js';
 import { buildProgramClassifiers } from '../readers/reader.js';
 import { SERVICE_CLASSIFIERS } from '../readers/services.js';
 import { SYSTEM_READERS } from '../readers/system.js';
@@ -10,6 +10,6 @@ import type { CommandClassifier } from '../row.js';
 export const READ_CLASSIFIERS: readonly CommandClassifier[] = [
   ...buildProgramClassifiers({ ...FILE_READERS, ...SYSTEM_READERS, ...NETWORK_READERS }),
   FIND_CLASSIFIER,
-  ...NETWORK_VERBS,
+  ...NETWORK_CLASSIFIERS,
   ...SERVICE_CLASSIFIERS,
 ];

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from '@jest/globals';
-import { type WhatIfVerbOptions, whatIfVerb } from '../../../app/cli/whatif.js';
+import { type WhatIfCommandOptions, runWhatIfCommand } from '../../../app/cli/whatif.js';
 import { workflowBundlePath } from '../../../app/replay/replay.js';
 import { createSandboxes } from '../../../app/replay/whatif/sandbox.js';
 import { instant, ticketId } from '../../../src/domain/ids.js';
@@ -41,10 +41,10 @@ async function strict(home: string): Promise<string> {
   return policy;
 }
 
-async function asked(home: string, what: string, part: Partial<WhatIfVerbOptions>, columns?: number) {
+async function asked(home: string, what: string, part: Partial<WhatIfCommandOptions>, columns?: number) {
   const { screen, out, err } = paper({ columns });
   const options = { home, at: 1, set: [], answer: null, ...part };
-  const code = await whatIfVerb(what, options, screen);
+  const code = await runWhatIfCommand(what, options, screen);
   return { code, out: out(), err: err() };
 }
 

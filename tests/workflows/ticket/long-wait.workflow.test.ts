@@ -5,7 +5,7 @@ import { Context } from '@temporalio/activity';
 import { execa } from 'execa';
 import { exportTicket, importBundle } from '../../../app/cli/bundle.js';
 import { promptsDiff } from '../../../app/cli/prompts.js';
-import { whatIfVerb } from '../../../app/cli/whatif.js';
+import { runWhatIfCommand } from '../../../app/cli/whatif.js';
 import { fetchHistoryText } from '../../../app/client/history.js';
 import { resetTicket } from '../../../app/client/reset.js';
 import { openInstance } from '../../../app/instance/process/instance.js';
@@ -138,7 +138,7 @@ describe('a ticket that waits for a person for very long', () => {
           for (const at of [1, 2]) {
             const what = paper();
             const options = { home: there, at, set: [], answer: null, json: true };
-            const code = await whatIfVerb(id, options, what.screen);
+            const code = await runWhatIfCommand(id, options, what.screen);
             const { common, divergence, stopped } = valueOn<WhatIf>(what);
             expect({ divergence, stopped, code }).toEqual({ divergence: null, stopped: null, code: 0 });
             expect(turnsIn(common)).toEqual(at === 1 ? [1, 2] : [2]);
