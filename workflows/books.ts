@@ -2,7 +2,7 @@ import type { DispatcherState } from '../src/domain/dispatch/desk.js';
 import type { Instant } from '../src/domain/ids.js';
 
 /** The desk as its parts see it. */
-export interface Books {
+export interface DispatcherContext {
   readonly subject: string;
   readonly get: () => DispatcherState;
   readonly update: (change: (desk: DispatcherState) => DispatcherState) => void;

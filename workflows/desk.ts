@@ -44,7 +44,7 @@ import type { Report, Violation } from '../src/domain/monitor/violation.js';
 import { inMarkdown } from '../src/domain/text/markdown.js';
 import type { Filing } from '../src/domain/ticket/ticket.js';
 import { bookkeepingActivities } from './activity-options.js';
-import type { Books } from './books.js';
+import type { DispatcherContext } from './books.js';
 import {
   type DispatcherHolds,
   type DispatcherInput,
@@ -114,7 +114,7 @@ export async function desk(input: DispatcherInput): Promise<void> {
     update(() => granted.desk);
     return granted.answer;
   });
-  const books: Books = { subject: input.subject, get: () => state, update, now };
+  const books: DispatcherContext = { subject: input.subject, get: () => state, update, now };
   setHandler(unfreezeSignal, (request) => takeUnfreeze(books, request), {
     description: 'The same for tools that can only signal; what does not count stands in the details.',
   });
@@ -146,7 +146,7 @@ export async function desk(input: DispatcherInput): Promise<void> {
 /** The desk as one report's handling sees it; leases may change it in between. */
 interface Handling {
   readonly input: DispatcherInput;
-  readonly books: Books;
+  readonly books: DispatcherContext;
 }
 
 async function handleReport(handling: Handling, message: Report): Promise<void> {
@@ -174,7 +174,7 @@ async function carryOut(
 }
 
 /** A repeated or late report of the patrol; each other one is noted. What other sources tell has no order: each is taken as it comes. */
-function isKnown({ get, update }: Books, message: Report): boolean {
+function isKnown({ get, update }: DispatcherContext, message: Report): boolean {
   if (message.cleared !== undefined) return false;
   if (isOutdated(get().lastReport, message)) return true;
   update((desk) => ({ ...desk, lastReport: outlineOf(message) }));

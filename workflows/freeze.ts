@@ -2,14 +2,14 @@ import { ApplicationFailure, patched } from '@temporalio/workflow';
 import { freezeName, thaw, type Unfreeze } from '../src/domain/dispatch/desk.js';
 import type { RequestInput } from './activity-contract.js';
 import { authorising } from './activity-options.js';
-import type { Books } from './books.js';
+import type { DispatcherContext } from './books.js';
 
 /**
  * Update `unfreeze`: lets the subject be acted on again, if whoever asks may. Who did is kept.
  *
  * @returns what is so now, in words
  */
-export async function unfreeze(books: Books, request: Unfreeze): Promise<string> {
+export async function unfreeze(books: DispatcherContext, request: Unfreeze): Promise<string> {
   const { frozen } = books.get();
   const open = `${books.subject} is open for repairs`;
   if (!frozen) return open;
@@ -20,7 +20,7 @@ export async function unfreeze(books: Books, request: Unfreeze): Promise<string>
 }
 
 /** The signal of the same name. Nobody hears a reply, so what does not count stands in the details of the desk. */
-export async function takeUnfreeze(books: Books, request: Unfreeze): Promise<void> {
+export async function takeUnfreeze(books: DispatcherContext, request: Unfreeze): Promise<void> {
   if (!isWeighed()) return books.update((desk) => thaw(desk, { endedBy: request.by, endedAt: books.now() }));
   try {
     await unfreeze(books, request);
@@ -40,7 +40,7 @@ export const isWeighed = (): boolean => patched('opening-is-weighed');
  * @returns whether that person signed it
  * @throws ApplicationFailure with a code of the error registry if not
  */
-export async function mayOpen({ subject }: Books, ask: Omit<RequestInput, 'subject'>): Promise<boolean> {
+export async function mayOpen({ subject }: DispatcherContext, ask: Omit<RequestInput, 'subject'>): Promise<boolean> {
   const summary = `may ${ask.request.by} open it?`;
   const said = await authorising.authoriseRequest.executeWithOptions({ summary }, [{ ...ask, subject }]);
   if (said.kind === 'refused') throw refusal(said.code, said.reason);

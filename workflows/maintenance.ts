@@ -16,17 +16,17 @@ import {
 import type { Instant } from '../src/domain/ids.js';
 import type { Report, Violation } from '../src/domain/monitor/violation.js';
 import { looking, orFailure } from './activity-options.js';
-import type { Books } from './books.js';
+import type { DispatcherContext } from './books.js';
 import { isWeighed, mayOpen } from './freeze.js';
 
 /** Validator of update `maintain`. */
-export function refuseMisshapen({ get }: Books, request: MaintenanceRequest): void {
+export function refuseMisshapen({ get }: DispatcherContext, request: MaintenanceRequest): void {
   const fault = faultOfMaintenance(request, maintenanceOf(get()));
   if (fault) throw refusal('MEDIC_MAINTENANCE_SHAPE', fault);
 }
 
 /** Opens a window. A target that the subject does not have is refused; while it cannot tell them, it is believed. */
-export async function maintain(books: Books, request: MaintenanceRequest): Promise<MaintenanceWindow> {
+export async function maintain(books: DispatcherContext, request: MaintenanceRequest): Promise<MaintenanceWindow> {
   const { target } = request;
   if (target !== null) await refuseUnknown(books, target);
   const opened = openWindow(maintenanceOf(books.get()), request, books.now());
@@ -34,7 +34,7 @@ export async function maintain(books: Books, request: MaintenanceRequest): Promi
   return opened.window;
 }
 
-async function refuseUnknown({ subject, get }: Books, target: string): Promise<void> {
+async function refuseUnknown({ subject, get }: DispatcherContext, target: string): Promise<void> {
   const told = await orFailure(
     looking.targets.executeWithOptions({ summary: `is ${target} a target of ${subject}?` }, [{ subject }]),
   );
@@ -45,10 +45,10 @@ async function refuseUnknown({ subject, get }: Books, target: string): Promise<v
 }
 
 /** Validator of update `endMaintenance`. */
-export const refuseNoWindow = (books: Books, end: WindowEnd): void => void openOf(books, end);
+export const refuseNoWindow = (books: DispatcherContext, end: WindowEnd): void => void openOf(books, end);
 
 /** Ends a window now, if whoever asks may; what is left of it is filed by the main loop. @returns its time as it was */
-export async function endWindow(books: Books, end: WindowEnd): Promise<MaintenanceWindow> {
+export async function endWindow(books: DispatcherContext, end: WindowEnd): Promise<MaintenanceWindow> {
   const run = windowName(books.subject, openOf(books, end));
   const signed = isWeighed() ? await mayOpen(books, { purpose: 'end of maintenance', run, request: end }) : undefined;
   const ended = { ...openOf(books, end), until: books.now(), endedBy: end.by, signed };
@@ -59,7 +59,7 @@ export async function endWindow(books: Books, end: WindowEnd): Promise<Maintenan
 }
 
 /** It may have ended while whoever asks was looked up. */
-function openOf({ get }: Books, { id }: WindowEnd): MaintenanceWindow {
+function openOf({ get }: DispatcherContext, { id }: WindowEnd): MaintenanceWindow {
   const window = maintenanceOf(get()).open.find((each) => each.id === id);
   if (!window) throw refusal('MEDIC_MAINTENANCE_UNKNOWN', `no window ${id} is open`);
   return window;
@@ -72,7 +72,7 @@ export const getCorrelationRules = (): CorrelationRules => ({
 });
 
 /** What of a report the desk has to see; the rest is written down in its windows. */
-export function withoutHeld({ get, update }: Books, report: Report): Report {
+export function withoutHeld({ get, update }: DispatcherContext, report: Report): Report {
   const desk = get();
   const known = new Set(desk.tickets.flatMap(({ active }) => active.map(({ fingerprint }) => fingerprint)));
   const held = holdBack(maintenanceOf(desk), report, known);
@@ -85,7 +85,7 @@ export function withoutHeld({ get, update }: Books, report: Report): Report {
  *
  * @returns what is still violated and in no other window, as work for the desk; `null`: nothing
  */
-export function closeOver(books: Books): Dispatch | null {
+export function closeOver(books: DispatcherContext): Dispatch | null {
   const at = books.now();
   const over = windowsOver(maintenanceOf(books.get()), at);
   if (over.length === 0) return null;
@@ -101,7 +101,7 @@ export function closeOver(books: Books): Dispatch | null {
 }
 
 /** Waits for `woken`, at most until the next window ends. Without a window it is a plain wait, as it always was. */
-export async function waitOrWindowEnd({ get, now }: Books, woken: () => boolean): Promise<void> {
+export async function waitOrWindowEnd({ get, now }: DispatcherContext, woken: () => boolean): Promise<void> {
   const leftMs = nextEndMs(maintenanceOf(get()), now());
   const changed = maintenanceOf(get()).open;
   const isDifferent = () => maintenanceOf(get()).open.length !== changed.length || isEnded(get(), now());

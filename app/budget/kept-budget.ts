@@ -34,13 +34,13 @@ export function keepBudget({ budget, journal, now }: KeptBudgetDeps): BudgetPort
 export async function budgetFromJournal(journal: SpendingJournal, now: Instant): Promise<BudgetInput> {
   const spendings = await journal.read(now);
   if (spendings.length === 0) return {};
-  return { carried: { v: 1, ledger: spendings.reduce(booked, EMPTY_LEDGER), untold: [] } };
+  return { carried: { v: 1, ledger: spendings.reduce(applySpending, EMPTY_LEDGER), untold: [] } };
 }
 
 /** Journal entries were already granted, so they are replayed regardless of the current ceilings. */
 const NO_CEILINGS = { monthUsd: MOST_USD, agents: {}, ticketUsd: MOST_USD, warnAt: 1 };
 
-function booked(ledger: Ledger, spending: Spending): Ledger {
+function applySpending(ledger: Ledger, spending: Spending): Ledger {
   const { ledger: next } =
     'reserved' in spending
       ? reserve(ledger, spending.reserved, NO_CEILINGS, spending.at)

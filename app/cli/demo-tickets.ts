@@ -3,7 +3,7 @@ import type { DispatcherState } from '../../src/domain/dispatch/desk.js';
 import { parseTicketId, subjectOf, type TicketId, ticketId } from '../../src/domain/ids.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
 import { getDispatcherId, QUERIES } from '../../workflows/contract.js';
-import type { TicketBook } from '../client/ticket-book.js';
+import type { TicketRepository } from '../client/ticket-book.js';
 import type { Screen } from './screen.js';
 import { createNarrativePrinter } from './story-printer.js';
 import { follow } from './trail.js';
@@ -15,7 +15,7 @@ export interface Followed {
 
 export interface Following {
   readonly client: Client;
-  readonly book: TicketBook;
+  readonly book: TicketRepository;
   readonly screen: Screen;
   /** The timestamp that relative times are measured from. */
   readonly start: string;

@@ -9,7 +9,7 @@ import type { ProfileName } from '../../src/domain/profile.js';
 import { seconds } from '../../src/domain/render/story.js';
 import { isClosed } from '../../src/domain/ticket/phases.js';
 import { createArchive } from '../../src/evidence/archive.js';
-import { createTicketBook } from '../client/ticket-book.js';
+import { createTicketRepository } from '../client/ticket-book.js';
 import { firstTicket, quietGate, watchedOnMachines } from '../eval/gates.js';
 import { patience } from '../eval/operator.js';
 import { bringUp } from '../instance/bring-up.js';
@@ -171,7 +171,7 @@ async function runFault(
       summary: summariseQuiet({ fault: fault.name, rightEnd, profile, faultTruth: await truth() }),
       brief: null,
     };
-  const book = createTicketBook({ client: client, archive: createArchive({ home: running.home }) });
+  const book = createTicketRepository({ client: client, archive: createArchive({ home: running.home }) });
   const isOver = async () => (await truth()) !== 'present';
   const followed = await followTickets(first, {
     ...{ client, book, screen, isOver },

@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import type { Client } from '@temporalio/client';
 import { MedicError } from '../../src/domain/errors.js';
 import { createArchive } from '../../src/evidence/archive.js';
-import { createTicketBook, type TicketBook } from '../client/ticket-book.js';
+import { createTicketRepository, type TicketRepository } from '../client/ticket-book.js';
 import { type RunningInstance, readInstance } from '../instance/process/instance.js';
 import type { Screen } from './screen.js';
 import { asSilence } from './silence.js';
@@ -11,7 +11,7 @@ import { asSilence } from './silence.js';
 export interface Session {
   /** `null` if only the archive in the home directory is read. */
   readonly client: Client | null;
-  readonly book: TicketBook;
+  readonly book: TicketRepository;
   /** The reason that only the archive is read, or `null` if live data is available. */
   readonly why: string | null;
   /** The worker's task queue, or `null` if only the archive is read. */
@@ -83,7 +83,7 @@ async function reach(home: string): Promise<Reached<Session>> {
 function archiveOf(home: string, { code, message: why }: MedicError): Session {
   return {
     client: null,
-    book: archiveBook(home),
+    book: createArchiveRepository(home),
     why,
     taskQueue: null,
     isSilent: code !== 'MEDIC_INSTANCE_NOT_RUNNING',
@@ -96,12 +96,12 @@ async function reachLive(
 ): Promise<Reached<LiveSession>> {
   const { connectClient } = await import('../client/connection.js');
   const { client, connection } = await connectClient({ address, namespace });
-  const book = createTicketBook({ client, archive: archiveIn(home) });
+  const book = createTicketRepository({ client, archive: archiveIn(home) });
   return { client, book, why: null, taskQueue, isSilent: false, close: () => connection.close() };
 }
 
 /** Returns the archived tickets of a home directory, without contacting Temporal. */
-export const archiveBook = (home: string): TicketBook => createTicketBook({ client: null, archive: archiveIn(home) });
+export const createArchiveRepository = (home: string): TicketRepository => createTicketRepository({ client: null, archive: archiveIn(home) });
 
 const archiveIn = (home: string) => createArchive({ home: resolve(home) });
 

@@ -8,14 +8,14 @@ import { sharedStoreOf } from '../../src/evidence/home.js';
 import { inTime } from '../../src/telemetry/in-time.js';
 import type { TicketRow } from '../../workflows/contract.js';
 import { type NamedDispatcher, readDispatchersWithHolds } from '../client/desk-states.js';
-import { createTicketBook } from '../client/ticket-book.js';
+import { createTicketRepository } from '../client/ticket-book.js';
 import type { Watcher } from '../client/watchers.js';
 import { holderOf, type RunningInstance, readInstance } from '../instance/process/instance.js';
 import { askHealth, askLists } from '../worker/ask-worker.js';
 import { EXIT } from './exit-codes.js';
 import { standaloneLabDir } from './lab-dir.js';
 import { printJson, type Screen } from './screen.js';
-import { archiveBook } from './session.js';
+import { createArchiveRepository } from './session.js';
 import { type MedicStatus, statusTable } from './status-table.js';
 import { printTable } from './table.js';
 
@@ -54,7 +54,7 @@ async function lookAround(home: string): Promise<MedicStatus> {
     labs,
     subjects: subjects.map((subject) => ({ ...subject, ...worker?.coverage?.[subject.name] })),
     frozen: desks && frozenIn(desks),
-    tickets: summary(await archiveBook(home).listOpen(running ?? []), running ? 'temporal' : 'archive'),
+    tickets: summary(await createArchiveRepository(home).listOpen(running ?? []), running ? 'temporal' : 'archive'),
   };
 }
 
@@ -90,7 +90,7 @@ async function askTemporal(instance: RunningInstance, home: string, hasWorker: b
     const watchers = isShared ? ask(() => readWatchers(client, instance.taskQueuePrefix)) : null;
     // In a multi-worker setup, another worker may respond.
     if (!hasWorker && !isShared) return NO_LISTS;
-    const book = createTicketBook({ client, archive: createArchive({ home: resolve(home) }) });
+    const book = createTicketRepository({ client, archive: createArchive({ home: resolve(home) }) });
     const [desks, running] = await Promise.all([ask(() => readDispatchersWithHolds(client)), ask(book.listRunning)]);
     return { running, desks, watchers: await watchers };
   } finally {

@@ -2,13 +2,13 @@ import type { TicketRow } from '../../workflows/contract.js';
 import { allSettled } from '../client/all-settled.js';
 import { readDispatchersWithHolds } from '../client/desk-states.js';
 import { countPollers } from '../client/pollers.js';
-import type { TicketBook } from '../client/ticket-book.js';
+import type { TicketRepository } from '../client/ticket-book.js';
 import { askLists } from '../worker/ask-worker.js';
 import { age } from './age.js';
 import { listDispatcherNotices } from './desk-remarks.js';
 import { EXIT } from './exit-codes.js';
 import { printJson, type Screen } from './screen.js';
-import { archiveBook, onlyArchive, withSession } from './session.js';
+import { createArchiveRepository, onlyArchive, withSession } from './session.js';
 import { printTable } from './table.js';
 import { typedCommand } from './typed-command.js';
 
@@ -23,7 +23,7 @@ export async function listTickets(options: TicketsOptions, screen: Screen): Prom
   const { home, all, json } = options;
   const lists = all || json ? null : await askLists(home, ['running', 'desks']);
   if (!lists) return listByTemporal(options, screen);
-  const book = archiveBook(home);
+  const book = createArchiveRepository(home);
   await printTickets(await book.listOpen(lists.running), { ...options, book }, screen);
   for (const line of listDispatcherNotices(lists.desks, home)) screen.err(line);
   return EXIT.ok;
@@ -45,7 +45,7 @@ const listByTemporal = (options: TicketsOptions, screen: Screen): Promise<number
 
 async function printTickets(
   shown: readonly TicketRow[],
-  { home, json, book }: TicketsOptions & { readonly book: TicketBook },
+  { home, json, book }: TicketsOptions & { readonly book: TicketRepository },
   screen: Screen,
 ): Promise<void> {
   if (json) printJson(screen, 'tickets', shown);
@@ -54,7 +54,7 @@ async function printTickets(
 }
 
 /** Returns the tickets to list. JSON output gets the full status of each. */
-async function ticketsOf(book: TicketBook, { all, json }: TicketsOptions): Promise<readonly TicketRow[]> {
+async function ticketsOf(book: TicketRepository, { all, json }: TicketsOptions): Promise<readonly TicketRow[]> {
   if (all) return book.list();
   const open = await book.listOpen();
   return json ? Promise.all(open.map(({ ticket }) => book.status(ticket))) : open;

@@ -3,7 +3,7 @@ import type { TicketId } from '../../src/domain/ids.js';
 import { tellTime } from '../../src/domain/render/tell-time.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
 import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
-import type { TicketBook } from '../client/ticket-book.js';
+import type { TicketRepository } from '../client/ticket-book.js';
 import { EXIT } from './exit-codes.js';
 import { printLine } from './paragraph.js';
 import { printJson, type Screen } from './screen.js';
@@ -71,7 +71,7 @@ export interface FollowOptions {
  * ticket that has only just been announced.
  */
 export async function follow(
-  book: TicketBook,
+  book: TicketRepository,
   id: TicketId,
   printer: NarrativePrinter,
   { until = () => false, onOutage = () => {}, after = 0 }: FollowOptions = {},
@@ -98,7 +98,7 @@ function endOf(event: TimelineEvent, until: (phase: Phase) => boolean): Phase | 
 }
 
 /** Returns the new events, or `null` if the query failed. */
-async function newEvents(book: TicketBook, id: TicketId, after: number): Promise<readonly TimelineEvent[] | null> {
+async function newEvents(book: TicketRepository, id: TicketId, after: number): Promise<readonly TimelineEvent[] | null> {
   try {
     return await book.trail(id, after);
   } catch (error) {

@@ -11,14 +11,14 @@ import { allSettled } from './all-settled.js';
 import { archivedStatus } from './archived-status.js';
 import { isNotFound, openRunOf } from './open-run.js';
 
-export interface TicketBookOptions {
+export interface TicketRepositoryOptions {
   /** If `null`, only the archive is read, because Temporal is unreachable or no instance is running. */
   readonly client: Client | null;
   readonly archive: Archive;
 }
 
 /** Reads open tickets by workflow query, and closed tickets from the archive, which needs no worker. */
-export interface TicketBook {
+export interface TicketRepository {
   /**
    * Resolves a ticket ID such as `tikv/42`, or just `42` if all known tickets belong to one subject. Throws
    * `MEDIC_TICKET_UNKNOWN`.
@@ -48,7 +48,7 @@ export interface TicketBook {
 const QUERY_MS = 8_000;
 const QUERIES_AT_ONCE = 64;
 
-export function createTicketBook({ client, archive }: TicketBookOptions): TicketBook {
+export function createTicketRepository({ client, archive }: TicketRepositoryOptions): TicketRepository {
   async function ask<T>(
     id: TicketId,
     query: string,
@@ -65,7 +65,7 @@ export function createTicketBook({ client, archive }: TicketBookOptions): Ticket
   }
 
   const turns = inTurns(QUERIES_AT_ONCE);
-  const book: TicketBook = {
+  const book: TicketRepository = {
     async resolve(text) {
       if (parseTicketId(text)) return text as TicketId;
       if (!/^[1-9][0-9]*$/.test(text)) throw new MedicError('MEDIC_TICKET_UNKNOWN', `\`${text}\` is no ticket id`);

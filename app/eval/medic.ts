@@ -8,7 +8,7 @@ import { instant, ticketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import { writeReport } from '../../src/domain/render/report.js';
 import { type Archive, createArchive } from '../../src/evidence/archive.js';
 import { type Decision, getDispatcherId, MESSAGES, QUERIES, type TicketStatus } from '../../workflows/contract.js';
-import { createTicketBook, type TicketBook } from '../client/ticket-book.js';
+import { createTicketRepository, type TicketRepository } from '../client/ticket-book.js';
 import { loadMedic } from '../config/medic.js';
 import { bringUp } from '../instance/bring-up.js';
 import { bringUpFleet } from '../instance/bring-up-fleet.js';
@@ -37,7 +37,7 @@ export const medicIn = (folder: string, thinking: Thinking): Operator => ({
     const type = site.configFile === null ? site.type : watchedOnMachines(site.type);
     const { sampleMs } = type.watch[site.profile];
     const archive = createArchive({ home });
-    const book = createTicketBook({ client: running.client, archive });
+    const book = createTicketRepository({ client: running.client, archive });
     try {
       await quietGate({ client: running.client, type, withinMs: ENDED_IN * sampleMs, everyMs: POLL_MS });
     } catch (error) {
@@ -76,7 +76,7 @@ interface Watched {
   readonly client: Client;
   readonly type: LabSubjectType;
   readonly site: Site;
-  readonly book: TicketBook;
+  readonly book: TicketRepository;
   readonly archive: Archive;
   readonly stop: () => Promise<void>;
 }
@@ -110,7 +110,7 @@ function atWork({ client, type, site, book, archive, stop }: Watched): AtWork {
 }
 
 /** Returns every ticket ever opened. This Medic instance was started for the trial, so they all belong to it. */
-async function ticketsOf(client: Client, { name }: LabSubjectType, book: TicketBook): Promise<readonly TicketStatus[]> {
+async function ticketsOf(client: Client, { name }: LabSubjectType, book: TicketRepository): Promise<readonly TicketStatus[]> {
   const { nextNumber } = await client.workflow.getHandle(getDispatcherId(name)).query<DispatcherState>(QUERIES.desk);
   const numbers = Array.from({ length: nextNumber - 1 }, (_, at) => at + 1);
   return Promise.all(numbers.map((number) => book.status(ticketId(name, number))));

@@ -3,7 +3,7 @@ import { between } from '../../src/domain/ids.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
 import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import type { TicketStatus } from '../../workflows/contract.js';
-import type { TicketBook } from '../client/ticket-book.js';
+import type { TicketRepository } from '../client/ticket-book.js';
 import { type Disturbance, type Outcome, SILENT } from './operator.js';
 import type { Claim } from './scoring/verdict.js';
 
@@ -17,7 +17,7 @@ export const isAtRest = ({ phase }: TicketStatus): boolean =>
  */
 export async function outcomeOf(
   tickets: readonly TicketStatus[],
-  { book, about }: { readonly book: TicketBook; readonly about: Disturbance },
+  { book, about }: { readonly book: TicketRepository; readonly about: Disturbance },
 ): Promise<Outcome> {
   const leading =
     tickets.find(({ spent }) => spent.acts > 0) ?? tickets.find(({ phase }) => phase === 'escalated') ?? tickets[0];

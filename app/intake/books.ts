@@ -1,6 +1,6 @@
 import type { AlertReport } from '../../src/domain/dispatch/alert.js';
 import {
-  type AlertBook,
+  type AlertTracker,
   type AlertNews,
   isCount,
   NO_ALERTS,
@@ -11,7 +11,7 @@ import type { Violation } from '../../src/domain/monitor/violation.js';
 import type { Memory } from '../../src/subject/type.js';
 import { inTurns } from '../../src/util/in-turns.js';
 
-export interface AlertBooksOptions {
+export interface AlertTrackerOptions {
   /** Returns the storage that persists a subject's alert state across restarts. */
   readonly memory: (subject: string) => Memory;
   /** True if other workers write to the same storage. */
@@ -27,19 +27,19 @@ export interface AlertBooksOptions {
  * during a send are batched, so an alert storm results in only a few messages. Each call resolves once the dispatcher
  * has been notified.
  */
-export function createAlertBooks(options: AlertBooksOptions): (report: AlertReport) => Promise<void> {
+export function createAlertTracker(options: AlertTrackerOptions): (report: AlertReport) => Promise<void> {
   const subjects = new Map<string, (report: AlertReport) => Promise<void>>();
   return (report) => {
-    const take = subjects.get(report.subject) ?? createBook(report.subject, options);
+    const take = subjects.get(report.subject) ?? createSubjectTracker(report.subject, options);
     subjects.set(report.subject, take);
     return take(report);
   };
 }
 
-function createBook(subject: string, options: AlertBooksOptions): (report: AlertReport) => Promise<void> {
+function createSubjectTracker(subject: string, options: AlertTrackerOptions): (report: AlertReport) => Promise<void> {
   const memory = options.memory(subject);
   const oneByOne = inTurns(1);
-  let book: AlertBook | null = null;
+  let book: AlertTracker | null = null;
   let waiting: AlertReport[] = [];
   let next: Promise<void> | null = null;
 
@@ -56,7 +56,7 @@ function createBook(subject: string, options: AlertBooksOptions): (report: Alert
     await memory.write({ firing: [...told.firing], told: [...told.told] });
   }
 
-  async function tell({ active, cleared }: AlertNews, { firing, told }: AlertBook): Promise<void> {
+  async function tell({ active, cleared }: AlertNews, { firing, told }: AlertTracker): Promise<void> {
     const withAll = async (one: Violation): Promise<Violation> =>
       isCount(one) && !told.has(one.fingerprint) ? { ...one, kept: await options.keep(linesOf(firing)) } : one;
     const first = { active: await Promise.all(active.map(withAll)), cleared: cleared.slice(0, MOST_CLEARED) };
@@ -76,18 +76,18 @@ function createBook(subject: string, options: AlertBooksOptions): (report: Alert
 /** Maximum number of cleared fingerprints in one workflow message. */
 const MOST_CLEARED = 1_000;
 
-const linesOf = (firing: AlertBook['firing']): string[] =>
+const linesOf = (firing: AlertTracker['firing']): string[] =>
   [...firing.values()].map(({ violation: { since, severity, target, message }, keys }) =>
     [since, severity, target ?? '-', message, ...(keys.length > 1 ? [`(${keys.length} times)`] : [])].join(' '),
   );
 
-interface KeptBook {
+interface StoredAlertState {
   readonly firing: Iterable<[string, { readonly violation: Violation; readonly keys: readonly string[] }]>;
   readonly told: Iterable<string>;
 }
 
-function fromMemory(kept: unknown): AlertBook {
+function fromMemory(kept: unknown): AlertTracker {
   if (kept === null) return NO_ALERTS;
-  const { firing, told } = kept as KeptBook;
+  const { firing, told } = kept as StoredAlertState;
   return { firing: new Map(firing), told: new Set(told) };
 }

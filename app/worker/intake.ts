@@ -15,7 +15,7 @@ import type { DispatcherPort } from '../../workflows/contract.js';
 import { loadAgents } from '../agents/agents.js';
 import { type AgentRunDeps, startAgentRun } from '../agents/errand.js';
 import { hasEnded } from '../client/has-ended.js';
-import { createAlertBooks } from '../intake/books.js';
+import { createAlertTracker } from '../intake/books.js';
 import { type IntakeOptions, startIntake } from '../intake/server.js';
 import { keepBuilds } from './builds.js';
 import { alertsOfServices, createRouting, type RoutingDeps } from './routing.js';
@@ -43,7 +43,7 @@ export interface OpenIntakeOptions {
 export async function openIntake(options: OpenIntakeOptions): Promise<Listening | null> {
   const { intake, home, rooms, desk, log, now } = options;
   if (!intake) return null;
-  const take = createAlertBooks({
+  const take = createAlertTracker({
     memory: (subject) => keptIn(home, `alerts/${subject}.json`),
     isShared: sharedStoreOf(home) !== null,
     report: (subject, news) => desk.report(reportOf(subject, news, now())),

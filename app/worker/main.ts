@@ -28,7 +28,7 @@ import { createOutbox } from '../client/outbox.js';
 import { countPollers } from '../client/pollers.js';
 import { stuckWorkflows } from '../client/stuck-workflows.js';
 import { proxyFor, securityFor } from '../client/temporal-env.js';
-import { createTicketBook } from '../client/ticket-book.js';
+import { createTicketRepository } from '../client/ticket-book.js';
 import { readWatchers } from '../client/watchers.js';
 import { keptMedic } from '../config/kept-medic.js';
 import { dieWithParent } from '../instance/process/die-with-parent.js';
@@ -191,7 +191,7 @@ const watchWorker = await Worker.create({
   activities: watchActivities(parts, coverage),
 });
 const lists = await serveLists(settings.home, {
-  running: createTicketBook({ client, archive }).listRunning,
+  running: createTicketRepository({ client, archive }).listRunning,
   desks: () => readDispatchersWithHolds(client),
   watchers: async () => (store ? readWatchers(client, settings.taskQueue) : null),
 });

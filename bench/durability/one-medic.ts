@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createTicketBook, type TicketBook } from '../../app/client/ticket-book.js';
+import { createTicketRepository, type TicketRepository } from '../../app/client/ticket-book.js';
 import { bringUp, type Running } from '../../app/instance/bring-up.js';
 import type { ChildEvent } from '../../app/instance/process/supervisor.js';
 import { openChaosJournal } from '../../chaos/journal.js';
@@ -18,7 +18,7 @@ import { getDispatcherId, QUERIES } from '../../workflows/contract.js';
 /** A complete Medic with its own lab, and the operations that a trial needs. */
 export interface OneMedic {
   readonly running: Running;
-  readonly book: TicketBook;
+  readonly book: TicketRepository;
   /** Exits and restarts of Medic's processes so far. */
   readonly children: readonly ChildEvent[];
   /** Waits until every ticket-opening health check has been evaluated and there are no violations or open tickets. */
@@ -55,7 +55,7 @@ export async function onMedic<T>(work: (medic: OneMedic) => Promise<T>): Promise
 }
 
 function medicOf({ home, running, children }: { home: string; running: Running; children: ChildEvent[] }): OneMedic {
-  const book = createTicketBook({ client: running.client, archive: createArchive({ home }) });
+  const book = createTicketRepository({ client: running.client, archive: createArchive({ home }) });
   const desk = () =>
     running.client.workflow
       .getHandle(getDispatcherId('tikv'))

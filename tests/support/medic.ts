@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll } from '@jest/globals';
 import { execa } from 'execa';
 import { fetchHistoryText } from '../../app/client/history.js';
-import { createTicketBook, type TicketBook } from '../../app/client/ticket-book.js';
+import { createTicketRepository, type TicketRepository } from '../../app/client/ticket-book.js';
 import { type BringUpOptions, bringUp, type Running } from '../../app/instance/bring-up.js';
 import type { ChildEvent } from '../../app/instance/process/supervisor.js';
 import { openChaosJournal } from '../../chaos/journal.js';
@@ -24,7 +24,7 @@ import { until } from './until.js';
 export interface TestMedic {
   readonly running: Running;
   readonly home: string;
-  readonly book: TicketBook;
+  readonly book: TicketRepository;
   /** Deaths and returns of children so far. */
   readonly events: readonly ChildEvent[];
   desk(): Promise<DispatcherState>;
@@ -72,7 +72,7 @@ export function withMedic(options: TestMedicOptions = {}): TestMedic {
     if (!running) throw new Error('Medic is not up before beforeAll has run');
     return running;
   };
-  const book = () => createTicketBook({ client: need().client, archive: createArchive({ home }) });
+  const book = () => createTicketRepository({ client: need().client, archive: createArchive({ home }) });
   const chaosJournal = () => openChaosJournal(join(home, 'chaos'));
   const inject = async (fault: string, target: TargetSelector): Promise<Injection> =>
     (await injectFault({ fault, labDir: need().labDir, target, journal: chaosJournal() })).injection;

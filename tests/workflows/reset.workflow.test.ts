@@ -3,7 +3,7 @@ import { recordOf } from '../../app/cli/record.js';
 import { fetchHistoryText } from '../../app/client/history.js';
 import { openRunOf } from '../../app/client/open-run.js';
 import { resetTicket } from '../../app/client/reset.js';
-import { createTicketBook } from '../../app/client/ticket-book.js';
+import { createTicketRepository } from '../../app/client/ticket-book.js';
 import { workflowBundlePath } from '../../app/replay/replay.js';
 import { readRecording } from '../../app/replay/whatif/recording.js';
 import { createSandboxes } from '../../app/replay/whatif/sandbox.js';
@@ -160,7 +160,7 @@ describe('a closed ticket that is reset', () => {
         const kill = archivedKill({ history: await fetchHistoryText(temporal.client, ticketWorkflowId(id)) });
         await archive.save({ ...kill, ticket: { ...kill.ticket, id } });
         const { client } = temporal;
-        const session = { client, book: createTicketBook({ client, archive }), why: null, isSilent: false };
+        const session = { client, book: createTicketRepository({ client, archive }), why: null, isSilent: false };
         expect(await recordOf(id, session, home)).toMatchObject({ source: `${id} (archive)` });
 
         await reset(await status(ticket), 1);

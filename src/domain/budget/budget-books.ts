@@ -13,7 +13,7 @@ export interface Account {
   readonly refusing?: Micros;
 }
 
-export interface MonthBook extends Account {
+export interface MonthAccount extends Account {
   /**
    * Call counts, in field order: granted, refused, unsettled or settled as `unknown`, settled later after all, and over
    * their reservation.
@@ -33,18 +33,18 @@ export interface TicketAccount extends Account {
 }
 
 /** All accounts. Months have keys like `2026-11` and days like `2026-11-30`, both in UTC. */
-export interface Books {
+export interface LedgerTotals {
   /** The last twelve months. */
-  readonly months: Readonly<Record<string, MonthBook>>;
+  readonly months: Readonly<Record<string, MonthAccount>>;
   /** Lifetime totals for the most recently active tickets. */
   readonly tickets: Readonly<Record<string, TicketAccount>>;
   /** Spending by day of reservation, for the current and previous months. */
   readonly days: Readonly<Record<string, Micros>>;
 }
 
-export const NO_BOOKS: Books = { months: {}, tickets: {}, days: {} };
+export const EMPTY_TOTALS: LedgerTotals = { months: {}, tickets: {}, days: {} };
 export const EMPTY_ACCOUNT: Account = { spent: 0, reserved: 0 };
-const EMPTY_MONTH: MonthBook = { ...EMPTY_ACCOUNT, calls: 0, refused: 0, lost: 0, found: 0, overruns: 0, agents: {} };
+const EMPTY_MONTH: MonthAccount = { ...EMPTY_ACCOUNT, calls: 0, refused: 0, lost: 0, found: 0, overruns: 0, agents: {} };
 
 /** Identifies one account. */
 export type Scope =
@@ -97,7 +97,7 @@ export const scopesOf = ({ ticket, agent, at }: Asker): readonly Scope[] => [
 ];
 
 /** Returns an account, or `undefined` if it was never used or has been pruned. */
-export function accountOf({ months, tickets }: Books, scope: Scope): Account | undefined {
+export function accountOf({ months, tickets }: LedgerTotals, scope: Scope): Account | undefined {
   switch (scope.kind) {
     case 'month':
       return months[scope.month];
@@ -109,7 +109,7 @@ export function accountOf({ months, tickets }: Books, scope: Scope): Account | u
 }
 
 /** Updates an existing account. Does nothing if the account does not exist. */
-export function changeAccount(books: Books, scope: Scope, change: (account: Account) => Account): Books {
+export function changeAccount(books: LedgerTotals, scope: Scope, change: (account: Account) => Account): LedgerTotals {
   switch (scope.kind) {
     case 'month':
       return changeMonth(books, scope.month, (month) => ({ ...month, ...change(month) }));
@@ -126,7 +126,7 @@ export function changeAccount(books: Books, scope: Scope, change: (account: Acco
   }
 }
 
-export const changeMonth = (books: Books, month: string, change: (month: MonthBook) => MonthBook): Books => ({
+export const changeMonth = (books: LedgerTotals, month: string, change: (month: MonthAccount) => MonthAccount): LedgerTotals => ({
   ...books,
   months: changed(books.months, month, change),
 });
@@ -141,13 +141,13 @@ function changed<T>(
 }
 
 /** Checks whether the agent has an account, or there is room to create one. */
-export function canOpenAgentAccount({ months }: Books, { agent, at }: Asker): boolean {
+export function canOpenAgentAccount({ months }: LedgerTotals, { agent, at }: Asker): boolean {
   const agents = months[monthOf(at)]?.agents ?? {};
   return own(agents, agent) !== undefined || Object.keys(agents).length < MAX_AGENTS;
 }
 
 /** Creates the accounts that a call needs, and records the time of the ticket's request. */
-export function openAccounts(books: Books, asker: Asker): Books {
+export function openAccounts(books: LedgerTotals, asker: Asker): LedgerTotals {
   const { ticket, agent, at } = asker;
   const month = books.months[monthOf(at)] ?? EMPTY_MONTH;
   const agents = canOpenAgentAccount(books, asker)
@@ -161,7 +161,7 @@ export function openAccounts(books: Books, asker: Asker): Books {
 }
 
 /** Adds amounts to all accounts of a reservation. */
-export function book(books: Books, held: Held, by: { readonly spent: Micros; readonly reserved: Micros }): Books {
+export function addToAccounts(books: LedgerTotals, held: Held, by: { readonly spent: Micros; readonly reserved: Micros }): LedgerTotals {
   const add = (account: Account): Account => ({
     ...account,
     spent: account.spent + by.spent,
@@ -177,7 +177,7 @@ export function book(books: Books, held: Held, by: { readonly spent: Micros; rea
  * Prunes old entries. If there are too many tickets, evicts the least recently active, but never one with an open or
  * unknown call (`pinned`). An evicted ticket starts a new account on its next request.
  */
-export function pruneBooks(books: Books, { now, pinned }: { now: Instant; pinned: ReadonlySet<string> }): Books {
+export function pruneLedgerTotals(books: LedgerTotals, { now, pinned }: { now: Instant; pinned: ReadonlySet<string> }): LedgerTotals {
   const last = monthBefore(monthOf(now));
   const kept = Object.keys(books.months).sort().slice(-MONTHS_KEPT);
   const months = kept.flatMap((key) => {
@@ -191,7 +191,7 @@ export function pruneBooks(books: Books, { now, pinned }: { now: Instant; pinned
   };
 }
 
-function keptTickets(tickets: Books['tickets'], pinned: ReadonlySet<string>): Books['tickets'] {
+function keptTickets(tickets: LedgerTotals['tickets'], pinned: ReadonlySet<string>): LedgerTotals['tickets'] {
   const all = Object.entries(tickets);
   const excess = all.length - MAX_TICKETS;
   if (excess <= 0) return tickets;

@@ -1,5 +1,5 @@
 import { type Instant, instant } from '../ids.js';
-import { type Books, monthOf } from './budget-books.js';
+import { type LedgerTotals, monthOf } from './budget-books.js';
 import type { Micros } from './money.js';
 
 /** Projected cost of the month: the amount spent and reserved, plus the recent daily mean for the remaining time. */
@@ -19,7 +19,7 @@ export interface Forecast {
 const DAY_MS = 86_400_000;
 const LOOK_BACK_DAYS = 7;
 
-export function forecast({ months, days }: Books, now: Instant): Forecast {
+export function forecast({ months, days }: LedgerTotals, now: Instant): Forecast {
   const month = months[monthOf(now)];
   const today = Date.parse(`${now.slice(0, 10)}T00:00:00.000Z`);
   const since = instant(today - (LOOK_BACK_DAYS - 1) * DAY_MS).slice(0, 10);

@@ -1,4 +1,4 @@
-import { accountOf, type Books, changeAccount, type Scope } from './budget-books.js';
+import { accountOf, type LedgerTotals, changeAccount, type Scope } from './budget-books.js';
 import { type Ceilings, ceilingOf, isWarning, nameOf } from './ceilings.js';
 import { dollars } from './money.js';
 
@@ -11,7 +11,7 @@ export interface BudgetNotice {
 
 /** Notices to send, and ledger totals that record them so that each is sent only once. */
 export interface Told {
-  readonly books: Books;
+  readonly books: LedgerTotals;
   readonly notices: readonly BudgetNotice[];
 }
 
@@ -19,7 +19,7 @@ export interface Told {
  * Warns about each account that has reached its warning threshold. A month, agent or ticket account is warned once, and
  * again only if its ceiling is raised. No warning follows a notice that the ceiling was reached.
  */
-export const warn = (books: Books, scopes: readonly Scope[], ceilings: Ceilings): Told =>
+export const warn = (books: LedgerTotals, scopes: readonly Scope[], ceilings: Ceilings): Told =>
   scopes.reduce<Told>((told, scope) => warnOf(told, scope, ceilings), { books, notices: [] });
 
 function warnOf(told: Told, scope: Scope, ceilings: Ceilings): Told {
@@ -40,7 +40,7 @@ function warnOf(told: Told, scope: Scope, ceilings: Ceilings): Told {
  * agent without an account, because its tickets show the refusal.
  */
 export function tellReached(
-  books: Books,
+  books: LedgerTotals,
   scope: Scope,
   { ceiling, reason }: { ceiling: number; reason: string },
 ): Told {

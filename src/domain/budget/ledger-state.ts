@@ -1,5 +1,5 @@
 import type { Instant } from '../ids.js';
-import { type Books, changeMonth, type Held, type MonthBook, monthOf, NO_BOOKS } from './budget-books.js';
+import { type LedgerTotals, changeMonth, type Held, type MonthAccount, monthOf, EMPTY_TOTALS } from './budget-books.js';
 import type { BudgetNotice } from './budget-notice.js';
 import type { Ceilings } from './ceilings.js';
 import type { CeilingKind, ReserveAnswer } from './reservation.js';
@@ -9,7 +9,7 @@ import type { CeilingKind, ReserveAnswer } from './reservation.js';
  * indefinitely.
  */
 export interface Ledger {
-  readonly books: Books;
+  readonly books: LedgerTotals;
   /** Reservations that are granted but not settled, oldest first. */
   readonly open: readonly Held[];
   /** Calls with an unknown outcome, charged at their worst-case cost. A later settlement still corrects them. */
@@ -40,7 +40,7 @@ export interface LedgerCounts {
 }
 
 export const EMPTY_LEDGER: Ledger = {
-  books: NO_BOOKS,
+  books: EMPTY_TOTALS,
   open: [],
   unknown: [],
   done: [],
@@ -75,9 +75,9 @@ export function count(ledger: Ledger, by: Partial<Counted>): Ledger {
 type MonthCount = 'calls' | 'refused' | 'lost' | 'found' | 'overruns';
 
 /** Increments a month's counters. */
-export function countInMonth(books: Books, at: Instant, by: Partial<Record<MonthCount, number>>): Books {
+export function countInMonth(books: LedgerTotals, at: Instant, by: Partial<Record<MonthCount, number>>): LedgerTotals {
   const entries = Object.entries(by) as [MonthCount, number][];
-  return changeMonth(books, monthOf(at), (month: MonthBook) => ({
+  return changeMonth(books, monthOf(at), (month: MonthAccount) => ({
     ...month,
     ...Object.fromEntries(entries.map(([name, more]) => [name, month[name] + more])),
   }));

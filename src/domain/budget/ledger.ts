@@ -1,14 +1,14 @@
 import { type Instant, instant } from '../ids.js';
 import {
   accountOf,
-  book,
+  addToAccounts,
   changeAccount,
   type Held,
   canOpenAgentAccount,
   MAX_AGENTS,
   monthOf,
   openAccounts,
-  pruneBooks,
+  pruneLedgerTotals,
   type Scope,
   scopesOf,
 } from './budget-books.js';
@@ -129,7 +129,7 @@ function grant(ledger: Ledger, held: Held): Changed {
     (books, scope) => changeAccount(books, scope, (account) => ({ ...account, refusing: undefined })),
     ledger.books,
   );
-  const books = countInMonth(book(free, held, { spent: 0, reserved: held.micros }), held.at, { calls: 1 });
+  const books = countInMonth(addToAccounts(free, held, { spent: 0, reserved: held.micros }), held.at, { calls: 1 });
   return { ledger: count({ ...ledger, books, open: [...ledger.open, held] }, { granted: 1 }), notices: [] };
 }
 
@@ -150,7 +150,7 @@ function settleLost(ledger: Ledger, held: Held, { outcome }: Settlement): Change
 
 /** Charges a call at its worst-case cost, because it is unknown whether it was billed. */
 function lose(ledger: Ledger, held: Held): Ledger {
-  const booked = book(ledger.books, held, { spent: held.micros, reserved: -held.micros });
+  const booked = addToAccounts(ledger.books, held, { spent: held.micros, reserved: -held.micros });
   return count(
     {
       ...ledger,
@@ -167,7 +167,7 @@ function lose(ledger: Ledger, held: Held): Ledger {
  * amount.
  */
 function finish(ledger: Ledger, held: Held, by: { readonly spent: Micros; readonly reserved: Micros }): Changed {
-  const done = { ...ledger, books: book(ledger.books, held, by), done: [...ledger.done, held.id] };
+  const done = { ...ledger, books: addToAccounts(ledger.books, held, by), done: [...ledger.done, held.id] };
   const excess = by.spent + by.reserved;
   if (excess <= 0) return { ledger: done, notices: [] };
   const isFirst = ledger.books.months[monthOf(held.at)]?.overruns === 0;
@@ -197,7 +197,7 @@ function bounded(ledger: Ledger, now: Instant): Ledger {
     unknown,
     done: [...early.done, ...final].slice(-MOST.done),
     refused: early.refused.slice(-MOST.refused),
-    books: pruneBooks(early.books, { now, pinned }),
+    books: pruneLedgerTotals(early.books, { now, pinned }),
   };
 }
 

@@ -14,7 +14,7 @@ export interface Firing {
  * All firing alerts of one subject, keyed by fingerprint, oldest first. An alert storm can bring thousands, more than
  * the dispatcher or a ticket can store. They receive only the first ones and a count of the rest.
  */
-export interface AlertBook {
+export interface AlertTracker {
   readonly firing: ReadonlyMap<string, Firing>;
   /** Fingerprints already reported to the dispatcher. */
   readonly told: ReadonlySet<string>;
@@ -26,7 +26,7 @@ export interface AlertNews {
   readonly cleared: readonly string[];
 }
 
-export const NO_ALERTS: AlertBook = { firing: new Map(), told: new Set() };
+export const NO_ALERTS: AlertTracker = { firing: new Map(), told: new Set() };
 
 /** Maximum number of tracked alerts. Further alerts are dropped, but the sender repeats them while they fire. */
 export const MOST_FIRING = 20_000;
@@ -37,7 +37,7 @@ const MOST_TOLD = 100;
 const MOST_NAMES = 5;
 
 /** Applies one report to the set of firing alerts. */
-export function takeAlerts(book: AlertBook, { firing, over }: AlertReport): AlertBook {
+export function takeAlerts(book: AlertTracker, { firing, over }: AlertReport): AlertTracker {
   const next = new Map(book.firing);
   for (const { key, violation } of firing) {
     const known = next.get(violation.fingerprint);
@@ -59,8 +59,8 @@ export function takeAlerts(book: AlertBook, { firing, over }: AlertReport): Aler
 
 /** A batch of reports, with the alert state before and after it. */
 export interface Taken {
-  readonly before: AlertBook;
-  readonly after: AlertBook;
+  readonly before: AlertTracker;
+  readonly after: AlertTracker;
   readonly reports: readonly AlertReport[];
 }
 
@@ -68,7 +68,7 @@ export interface Taken {
  * Returns the update for the dispatcher, and the alert state after sending it. A firing alert is re-sent with each
  * report of it, in case the dispatcher lost it. A resolved alert is sent even if it was never seen firing.
  */
-export function newsOf({ before, after, reports }: Taken): { readonly news: AlertNews; readonly told: AlertBook } {
+export function newsOf({ before, after, reports }: Taken): { readonly news: AlertNews; readonly told: AlertTracker } {
   const shown = shownOf(after);
   const repeated = new Set(reports.flatMap(({ firing }) => firing.map(({ violation }) => violation.fingerprint)));
   const active = [...shown.values()].filter((one) => repeated.has(one.fingerprint) || !after.told.has(one.fingerprint));
@@ -82,7 +82,7 @@ export function newsOf({ before, after, reports }: Taken): { readonly news: Aler
  * Selects the first alerts of each kind, plus a summary of the rest. The oldest come first, so an alert that was
  * already reported is never withdrawn.
  */
-function shownOf({ firing }: AlertBook): Map<string, Violation> {
+function shownOf({ firing }: AlertTracker): Map<string, Violation> {
   const alike = new Map<string, number>();
   const shown = new Map<string, Violation>();
   const others: Violation[] = [];

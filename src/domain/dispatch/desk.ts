@@ -3,7 +3,7 @@ import type { Instant, Target, TicketId } from '../ids.js';
 import { between } from '../ids.js';
 import type { Report } from '../monitor/violation.js';
 import type { OpenTicket } from './correlation.js';
-import { type MaintenanceBook, NO_MAINTENANCE, windowOn } from './maintenance.js';
+import { type MaintenanceState, NO_MAINTENANCE, windowOn } from './maintenance.js';
 
 /** One workflow run's right to act on the subject, valid until `until`. */
 export interface Lease {
@@ -112,11 +112,11 @@ export interface DispatcherState {
   readonly filed: readonly { readonly target: Target | null; readonly at: Instant }[];
   readonly lastReport: LastReport | null;
   /** Missing in dispatcher state from version 0.1. */
-  readonly maintenance?: MaintenanceBook;
+  readonly maintenance?: MaintenanceState;
 }
 
 /** Returns the dispatcher's maintenance windows, or an empty set if it never had any. */
-export const maintenanceOf = ({ maintenance }: DispatcherState): MaintenanceBook => maintenance ?? NO_MAINTENANCE;
+export const maintenanceOf = ({ maintenance }: DispatcherState): MaintenanceState => maintenance ?? NO_MAINTENANCE;
 
 export const createDispatcherState = (nextNumber: number): DispatcherState => ({
   nextNumber,

@@ -33,14 +33,14 @@ export interface RecordedViolation {
 }
 
 /** A subject's maintenance windows. They are bounded in number and part of the dispatcher's state. */
-export interface MaintenanceBook {
+export interface MaintenanceState {
   readonly nextNumber: number;
   readonly open: readonly MaintenanceWindow[];
   /** Ended windows, newest last. */
   readonly past: readonly MaintenanceWindow[];
 }
 
-export const NO_MAINTENANCE: MaintenanceBook = { nextNumber: 1, open: [], past: [] };
+export const NO_MAINTENANCE: MaintenanceState = { nextNumber: 1, open: [], past: [] };
 
 /** Payload of the dispatcher's `maintain` update. */
 export interface MaintenanceRequest {
@@ -67,7 +67,7 @@ export interface WindowEnd extends Said {
 export const windowName = (subject: string, { id, from }: MaintenanceWindow): string => `${subject} ${id} ${from}`;
 
 /** Validates a request. Returns an error message, or `null` if it is valid. */
-export function faultOfMaintenance(request: MaintenanceRequest, book: MaintenanceBook): string | null {
+export function faultOfMaintenance(request: MaintenanceRequest, book: MaintenanceState): string | null {
   const { target, forMs, by, reason } = request ?? {};
   if (target !== null && (typeof target !== 'string' || target === '')) return 'need a target, or null for all';
   if (typeof by !== 'string' || typeof reason !== 'string') return 'need {target, forMs, by, reason}';
@@ -77,31 +77,31 @@ export function faultOfMaintenance(request: MaintenanceRequest, book: Maintenanc
 }
 
 export function openWindow(
-  book: MaintenanceBook,
+  book: MaintenanceState,
   { target, forMs, by, reason }: MaintenanceRequest,
   now: Instant,
-): { readonly book: MaintenanceBook; readonly window: MaintenanceWindow } {
+): { readonly book: MaintenanceState; readonly window: MaintenanceWindow } {
   const id = `m${book.nextNumber}`;
   const window = { id, target, from: now, until: later(now, forMs), by, reason, recorded: [] };
   return { window, book: { ...book, nextNumber: book.nextNumber + 1, open: [...book.open, window] } };
 }
 
 /** Returns the window that currently blocks actions on a target, if any. */
-export const windowOn = (book: MaintenanceBook, target: Target, now: Instant): MaintenanceWindow | null =>
+export const windowOn = (book: MaintenanceState, target: Target, now: Instant): MaintenanceWindow | null =>
   book.open.find((window) => isRunning(window, now) && (window.target === null || window.target === target)) ?? null;
 
 /** Returns the open windows that have expired. */
-export const windowsOver = ({ open }: MaintenanceBook, now: Instant): readonly MaintenanceWindow[] =>
+export const windowsOver = ({ open }: MaintenanceState, now: Instant): readonly MaintenanceWindow[] =>
   open.filter((window) => !isRunning(window, now));
 
 const isRunning = ({ until }: MaintenanceWindow, now: Instant): boolean => between(now, until) > 0;
 
 /** Returns the time until the next window ends, or `null` if none is open. */
-export const nextEndMs = ({ open }: MaintenanceBook, now: Instant): number | null =>
+export const nextEndMs = ({ open }: MaintenanceState, now: Instant): number | null =>
   open.length === 0 ? null : Math.max(0, Math.min(...open.map(({ until }) => between(now, until))));
 
 export interface Held {
-  readonly book: MaintenanceBook;
+  readonly book: MaintenanceState;
   /** The rest of the report, for the dispatcher to open tickets from. */
   readonly report: Report;
 }
@@ -113,7 +113,7 @@ export interface Held {
  * A single-target window covers untargeted symptoms only while its target has a violation. It never covers critical
  * ones, which indicate a fault beyond the planned work.
  */
-export function holdBack(book: MaintenanceBook, report: Report, known: ReadonlySet<string>): Held {
+export function holdBack(book: MaintenanceState, report: Report, known: ReadonlySet<string>): Held {
   if (book.open.length === 0) return { book, report };
   const fresh = report.active.filter(({ fingerprint }) => !known.has(fingerprint));
   const open = book.open.map((window) => noteReport(window, fresh, report));
@@ -178,10 +178,10 @@ function record(
  * @returns The recorded violations that have not cleared. They now open tickets, unless another window covers them.
  */
 export function closeWindow(
-  book: MaintenanceBook,
+  book: MaintenanceState,
   id: string,
   { now, by }: { readonly now: Instant; readonly by?: string },
-): { readonly book: MaintenanceBook; readonly left: readonly Violation[] } {
+): { readonly book: MaintenanceState; readonly left: readonly Violation[] } {
   const window = book.open.find((each) => each.id === id);
   if (!window) return { book, left: [] };
   const until = between(now, window.until) > 0 ? now : window.until;

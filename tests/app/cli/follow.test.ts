@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { Screen } from '../../../app/cli/screen.js';
 import { createNarrativePrinter, jsonLines } from '../../../app/cli/story-printer.js';
 import { follow } from '../../../app/cli/trail.js';
-import type { TicketBook } from '../../../app/client/ticket-book.js';
+import type { TicketRepository } from '../../../app/client/ticket-book.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import type { TimelineEvent } from '../../../src/domain/ticket/trail.js';
 import { KILLED_STORE, STORY } from '../../support/killed-store.js';
@@ -11,7 +11,7 @@ import { paper } from './paper.js';
 type Answer = readonly TimelineEvent[] | Error;
 
 /** A book whose trail answers with these, one after the other; nothing else of it is asked. */
-function bookOf(answers: readonly Answer[]): { book: TicketBook; asked: number[] } {
+function bookOf(answers: readonly Answer[]): { book: TicketRepository; asked: number[] } {
   const asked: number[] = [];
   const unasked = () => Promise.reject(new Error('not asked'));
   const trail = async (_id: unknown, after = 0) => {

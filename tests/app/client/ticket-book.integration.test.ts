@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { startAgentRun } from '../../../app/agents/errand.js';
-import { createTicketBook } from '../../../app/client/ticket-book.js';
+import { createTicketRepository } from '../../../app/client/ticket-book.js';
 import { DEFAULT_WAITS } from '../../../app/worker/settings.js';
 import { createArchive } from '../../../src/evidence/archive.js';
 import { createFileStore } from '../../../src/evidence/file-store.js';
@@ -21,7 +21,7 @@ describe('the list of open tickets', () => {
         { ...deps, nextNumber: archive.nextNumber, waits: async () => DEFAULT_WAITS },
         { agent: { name: 'router', limits: NOTHING }, material: [], title: 'a red build', askedBy: null },
       );
-      const book = createTicketBook({ client, archive });
+      const book = createTicketRepository({ client, archive });
       const listed = async () => {
         const open = await book.listOpen();
         return open.length > 0 ? open : undefined;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { createAlertBooks } from '../../../app/intake/books.js';
+import { createAlertTracker } from '../../../app/intake/books.js';
 import type { AlertReport } from '../../../src/domain/dispatch/alert.js';
 import type { AlertNews } from '../../../src/domain/dispatch/alert-book.js';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
@@ -28,7 +28,7 @@ function room() {
   };
   const at = { isDeskAway: false, news: [] as AlertNews[], kept: [] as number[] };
   const open = ({ isShared = false } = {}) =>
-    createAlertBooks({
+    createAlertTracker({
       memory: () => memory,
       isShared,
       report: async (_subject, news) => {

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { canonical } from '../../../../src/domain/canonical.js';
 import { type Alert, sortAlerts } from '../../../../src/domain/dispatch/alert.js';
 import {
-  type AlertBook,
+  type AlertTracker,
   isCount,
   MOST_FIRING,
   NO_ALERTS,
@@ -22,7 +22,7 @@ const alert = (labels: Record<string, string>, status: Alert['status'] = 'firing
 };
 
 /** What the desk is told when these alerts come together, and the book then. */
-function told(book: AlertBook, alerts: readonly Alert[]) {
+function told(book: AlertTracker, alerts: readonly Alert[]) {
   const { reports } = sortAlerts(alerts, ONE);
   const after = reports.reduce(takeAlerts, book);
   return newsOf({ before: book, after, reports });

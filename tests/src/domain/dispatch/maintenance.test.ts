@@ -6,7 +6,7 @@ import {
   faultOfMaintenance,
   holdBack,
   LONGEST_WINDOW_MS,
-  type MaintenanceBook,
+  type MaintenanceState,
   NO_MAINTENANCE,
   nextEndMs,
   openWindow,
@@ -30,7 +30,7 @@ const report = (active: readonly Violation[], part: Partial<Report> = {}): Repor
   ...part,
 });
 const nobody: ReadonlySet<string> = new Set();
-const recorded = ({ open }: MaintenanceBook) =>
+const recorded = ({ open }: MaintenanceState) =>
   open.flatMap((window) => window.recorded.map(({ violation: { fingerprint }, isActive }) => [fingerprint, isActive]));
 
 const DOWN = violation('store-up', 'tikv-2');
@@ -113,7 +113,7 @@ describe('a maintenance window', () => {
     expect(fault({ target: '' })).toBe('need a target, or null for all');
     expect(fault({ target: undefined })).toBe('need a target, or null for all');
     expect(fault({ reason: undefined })).toBe('need {target, forMs, by, reason}');
-    const full = Array.from({ length: 50 }).reduce<MaintenanceBook>(
+    const full = Array.from({ length: 50 }).reduce<MaintenanceState>(
       (book) => withWindow('tikv-2', book),
       NO_MAINTENANCE,
     );
@@ -125,7 +125,7 @@ describe('a maintenance window', () => {
     const seen = fc.record({ invariant: fc.constantFrom('a', 'b', 'c'), target, critical: fc.boolean() });
     fc.assert(
       fc.property(fc.array(target, { maxLength: 3 }), fc.array(fc.array(seen), { maxLength: 4 }), (windows, rounds) => {
-        let book = windows.reduce<MaintenanceBook>((so_far, on) => withWindow(on, so_far), NO_MAINTENANCE);
+        let book = windows.reduce<MaintenanceState>((so_far, on) => withWindow(on, so_far), NO_MAINTENANCE);
         for (const round of rounds) {
           const active = round.map((v) => violation(v.invariant, v.target, v.critical ? 'critical' : 'high'));
           const held = holdBack(book, report(active), nobody);
