@@ -1,20 +1,20 @@
 import type { Evidence } from '../src/domain/diagnosis/evidence.js';
-import { MAX_CALLS_PER_LOOK } from '../src/domain/diagnosis/next-step.js';
+import { MAX_CALLS_PER_QUERY } from '../src/domain/diagnosis/next-step.js';
 import type { Call } from '../src/domain/diagnosis/query.js';
 import { instant, subjectOf } from '../src/domain/ids.js';
 import { isAbout } from '../src/domain/ticket/concern.js';
 import { describeEvidence } from '../src/evidence/describe.js';
 import type { EvidenceStore } from '../src/evidence/store.js';
 import { collect, whyNoExit } from '../src/host/collect.js';
-import { expectedLooks } from '../src/reasoner/rules/expected.js';
-import type { LookActivities, StateObservation } from '../workflows/activity-contract.js';
+import { listExpectedCauseQueries } from '../src/reasoner/rules/expected.js';
+import type { QueryActivities, StateObservation } from '../workflows/activity-contract.js';
 import { cancellation } from './cancellation.js';
 import { brokenIn, unknownIn } from './health.js';
 import { type SubjectContext, type SubjectContexts, getSubjectContext } from './room.js';
 import { currentRun } from './run-id.js';
 import { storing } from './storing.js';
 
-export interface LookDeps {
+export interface QueryDeps {
   readonly rooms: SubjectContexts;
   readonly evidence: EvidenceStore;
   /** Values to redact wherever they appear. */
@@ -25,14 +25,14 @@ export interface LookDeps {
   readonly onLook: (call: Call) => void;
 }
 
-const LOOK_TIMEOUT_MS = 10_000;
+const QUERY_TIMEOUT_MS = 10_000;
 const MAX_BODY_BYTES = 256 * 1024;
 
 /**
  * Creates the read-only query activities. A non-zero exit code, a refusal or an unresponsive port is recorded as
  * evidence and does not fail the activity.
  */
-export function createLook(deps: LookDeps): Pick<LookActivities, 'look' | 'lookAtPicture'> {
+export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'look' | 'lookAtPicture'> {
   const describe = (seen: Parameters<typeof describeEvidence>[0]) =>
     storing(describeEvidence(seen, { store: deps.evidence, known: deps.secrets }));
 
@@ -82,7 +82,7 @@ export function createLook(deps: LookDeps): Pick<LookActivities, 'look' | 'lookA
         broken,
         unknown: unknownIn(room.subject, picture),
         expected: room.subject.expectations?.(picture) ?? [],
-        firstLooks: firstLooks(room, { violations: broken, picture, expects }).slice(0, MAX_CALLS_PER_LOOK),
+        firstLooks: chooseInitialQueries(room, { violations: broken, picture, expects }).slice(0, MAX_CALLS_PER_QUERY),
       };
     },
   };
@@ -92,16 +92,16 @@ export function createLook(deps: LookDeps): Pick<LookActivities, 'look' | 'lookA
  * Chooses the initial queries. The rules reasoner starts with the remembered cause, since extra turns are free. A model
  * gets all initial queries to save a paid turn.
  */
-function firstLooks(
+function chooseInitialQueries(
   { subject, reasoner }: SubjectContext,
   {
     violations,
     picture,
     expects,
-  }: Omit<Parameters<typeof expectedLooks>[1], 'expects'> & { readonly expects?: string },
+  }: Omit<Parameters<typeof listExpectedCauseQueries>[1], 'expects'> & { readonly expects?: string },
 ): readonly Call[] {
   const isKnown = expects !== undefined && reasoner.name === 'rules';
-  const expected = isKnown ? expectedLooks(subject, { violations, picture, expects }) : null;
+  const expected = isKnown ? listExpectedCauseQueries(subject, { violations, picture, expects }) : null;
   return expected ?? subject.firstLooks?.(violations, picture) ?? [];
 }
 
@@ -119,10 +119,10 @@ const masked = ({ subject }: SubjectContext, call: Call, answer: Answer): Answer
 
 type Answer = Pick<Parameters<typeof describeEvidence>[0], 'host' | 'exit' | 'body' | 'failure'>;
 
-const ask = (deps: LookDeps, room: SubjectContext, call: Call): Promise<Answer> =>
+const ask = (deps: QueryDeps, room: SubjectContext, call: Call): Promise<Answer> =>
   call.kind === 'shell' ? askHost(deps, room, call) : askHttp(deps, room, call);
 
-async function askHttp(deps: LookDeps, room: SubjectContext, call: Extract<Call, { kind: 'http' }>): Promise<Answer> {
+async function askHttp(deps: QueryDeps, room: SubjectContext, call: Extract<Call, { kind: 'http' }>): Promise<Answer> {
   const refused = deps.refuses(room, call);
   if (refused) return noAnswer(call.node ?? call.api, refused);
   const answer = await room.eyes.http(call, cancellation());
@@ -134,14 +134,14 @@ async function askHttp(deps: LookDeps, room: SubjectContext, call: Extract<Call,
   };
 }
 
-async function askHost(deps: LookDeps, room: SubjectContext, call: Extract<Call, { kind: 'shell' }>): Promise<Answer> {
+async function askHost(deps: QueryDeps, room: SubjectContext, call: Extract<Call, { kind: 'shell' }>): Promise<Answer> {
   const host = room.hosts.get(call.host);
   if (!host) return noAnswer(call.host, room.hostless ?? `no host named ${call.host}`);
   const refused = deps.refuses(room, call);
   if (refused) return noAnswer(call.host, refused);
   const { outcome, output } = await collect(
     host,
-    { command: call.command, timeoutMs: LOOK_TIMEOUT_MS, maxBytes: MAX_BODY_BYTES },
+    { command: call.command, timeoutMs: QUERY_TIMEOUT_MS, maxBytes: MAX_BODY_BYTES },
     cancellation(),
   );
   const failure = whyNoExit(outcome);

@@ -40,7 +40,7 @@ const ASKING: readonly PolicyDecisionKind[] = ['needs-approval', 'unproven'];
 
 /** Time allowed for a missing reading to arrive. A busy subject is rarely slow for more than a second or two. */
 const GAP_MS = 3_000;
-const LOOK_AGAIN_MS = 500;
+const POLL_INTERVAL_MS = 500;
 
 /**
  * Makes a policy decision on fresh facts.
@@ -68,7 +68,7 @@ export async function onFreshFacts<R extends { readonly ruling: PolicyDecision }
       (looks > 1 && now() >= until)
     )
       return ruled;
-    await pause(LOOK_AGAIN_MS, undefined, { signal });
+    await pause(POLL_INTERVAL_MS, undefined, { signal });
   }
 }
 

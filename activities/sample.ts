@@ -4,7 +4,7 @@ import type { Violation } from '../src/domain/monitor/violation.js';
 import { type Concern, isAbout, mayBeHarm } from '../src/domain/ticket/concern.js';
 import type { ProofSample } from '../src/domain/ticket/proof.js';
 import type { CheckVerdict } from '../src/subject/protocol.js';
-import type { LookActivities } from '../workflows/activity-contract.js';
+import type { QueryActivities } from '../workflows/activity-contract.js';
 import { cancellation } from './cancellation.js';
 import { brokenIn, gapsIn } from './health.js';
 import { type SubjectContext, type SubjectContexts, getSubjectContext } from './room.js';
@@ -18,7 +18,7 @@ export interface SampleDeps {
  * Creates the activity that takes one verification sample. It relies on Medic's own client and the host's process
  * status, never on the reasoner.
  */
-export function createSample({ rooms, now }: SampleDeps): Pick<LookActivities, 'sample'> {
+export function createSample({ rooms, now }: SampleDeps): Pick<QueryActivities, 'sample'> {
   return {
     async sample({ ticket, subject, cause, concern = EVERYTHING }): Promise<ProofSample> {
       const room = getSubjectContext(rooms, actsOn({ ticket, subject }));

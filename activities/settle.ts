@@ -4,7 +4,7 @@ import { opposite } from '../src/domain/monitor/reading.js';
 import type { HttpEntry, HttpJournal } from '../src/host/http-journal.js';
 import { createJournal, type JournalEntry, type JournalKey, keyName } from '../src/host/journal.js';
 import type { CheckVerdict } from '../src/subject/protocol.js';
-import type { LookActivities, Settled } from '../workflows/activity-contract.js';
+import type { QueryActivities, Settled } from '../workflows/activity-contract.js';
 import { cancellation } from './cancellation.js';
 import { type SubjectContext, type SubjectContexts, getSubjectContext } from './room.js';
 import { currentRun } from './run-id.js';
@@ -21,7 +21,7 @@ export interface SettleDeps {
  * The journal shows whether the command or call ran and how it ended. A fresh cluster state shows whether it took
  * effect. Nothing is run or sent again, and a worker that was presumed lost cannot start it late.
  */
-export function createSettle(deps: SettleDeps): Pick<LookActivities, 'settle'> {
+export function createSettle(deps: SettleDeps): Pick<QueryActivities, 'settle'> {
   return {
     async settle({ ticket, subject, proposal, step, try: attempt, plan, isGivenUp }): Promise<Settled> {
       const look = isGivenUp ? 'close' : 'read';

@@ -1,4 +1,4 @@
-import type { LookActivities } from '../workflows/activity-contract.js';
+import type { QueryActivities } from '../workflows/activity-contract.js';
 import { cancellation } from './cancellation.js';
 import { type SubjectContexts, getSubjectContext } from './room.js';
 
@@ -6,7 +6,7 @@ import { type SubjectContexts, getSubjectContext } from './room.js';
  * Creates the activity that lists a subject's current member names, which are the valid targets of a maintenance
  * window.
  */
-export function createTargets({ rooms }: { readonly rooms: SubjectContexts }): Pick<LookActivities, 'targets'> {
+export function createTargets({ rooms }: { readonly rooms: SubjectContexts }): Pick<QueryActivities, 'targets'> {
   return {
     async targets({ subject: name }) {
       const { subject, eyes } = getSubjectContext(rooms, name);

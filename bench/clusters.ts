@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { parseSubject } from '../app/config/subject.js';
 import type { ChildEvent } from '../app/instance/process/supervisor.js';
-import { lastLook } from '../chaos/last-look.js';
+import { pollUntil } from '../chaos/last-look.js';
 import { measuredCommit } from './commit.js';
 import { type CountedCluster, startCountedCluster, type Traffic } from './counted-cluster.js';
 import { costOfAll, groupOf } from './process-cost.js';
@@ -113,7 +113,7 @@ async function measureSize(size: Numbers) {
     const lostAt = Date.now();
     for (const cluster of clusters) cluster.loseStore();
     const storm = await measure({ fleet, clusters, forMs: STORM_MS });
-    const tickets = await lastLook(
+    const tickets = await pollUntil(
       () => ticketsOf(fleet, lostAt),
       ({ filed }) => filed === size.clusters,
       STRAGGLERS,

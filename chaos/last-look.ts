@@ -5,7 +5,7 @@ export interface Patience {
 }
 
 /** Polls at least once, until `is` returns true or the timeout expires. Returns the last result. */
-export async function lastLook<T>(
+export async function pollUntil<T>(
   look: () => Promise<T>,
   is: (seen: T) => boolean,
   { withinMs, everyMs }: Patience,

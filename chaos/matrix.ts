@@ -1,7 +1,7 @@
 import type { ChaosJournal } from './journal.js';
 import type { Lab } from './lab.js';
 import type { LabType } from './lab-type.js';
-import { lastLook } from './last-look.js';
+import { pollUntil } from './last-look.js';
 import { openOwnLab } from './own-lab.js';
 import type { Fault, Injection } from './protocol.js';
 import { healInjection, injectFault } from './run.js';
@@ -95,7 +95,7 @@ const NOTHING_SEEN = { confirmed: false, effect: false, gone: false, identical: 
 const SEEN_WITHIN_MS = 5_000;
 const GONE_WITHIN_MS = 30_000;
 const AS_BEFORE_WITHIN_MS = 30_000;
-const LOOK_EVERY_MS = 100;
+const POLL_INTERVAL_MS = 100;
 
 /**
  * Checks that a fault has its expected effect. Polls briefly, because a port stops responding just before its process
@@ -129,7 +129,7 @@ const isAsBefore = (on: OfKind, before: string): Promise<boolean> =>
 const presentOf = ({ kind, lab }: OfKind): Promise<string> => kind.snapshot(lab.dir).catch(() => 'it does not answer');
 
 const comesTrue = (holds: () => Promise<boolean>, withinMs: number): Promise<boolean> =>
-  lastLook(holds, (isTrue) => isTrue, { withinMs, everyMs: LOOK_EVERY_MS });
+  pollUntil(holds, (isTrue) => isTrue, { withinMs, everyMs: POLL_INTERVAL_MS });
 
 /** Heals any remaining injections, so that a failed row does not affect the next. */
 async function healWhatIsLeft(journal: ChaosJournal): Promise<void> {

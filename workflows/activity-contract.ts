@@ -74,7 +74,7 @@ export interface TurnOpened {
 }
 
 /** Read-only: retried while nothing answers. */
-export interface LookActivities {
+export interface QueryActivities {
   /**
    * `about`: targets of the ticket; what is broken elsewhere is left out. Absent, as older versions ask: all is told. `expects`: the
    * class of cause that is looked into first; absent: none is.

@@ -8,7 +8,7 @@ import type {
   BookkeepingActivities,
   ExamineActivities,
   PolicyActivities,
-  LookActivities,
+  QueryActivities,
   MeasureActivities,
   MemoryActivities,
   PlaybookActivities,
@@ -66,7 +66,7 @@ const PATIENT = {
 } as const;
 
 /** Read-only. What cannot be had by then is itself an answer. */
-export const looking = proxyActivities<LookActivities>(PATIENT);
+export const queryActivities = proxyActivities<QueryActivities>(PATIENT);
 
 /** The same of the team's own monitoring. */
 export const measuring = proxyActivities<MeasureActivities>(PATIENT);

@@ -15,7 +15,7 @@ import {
 } from '../src/domain/dispatch/maintenance.js';
 import type { Instant } from '../src/domain/ids.js';
 import type { Report, Violation } from '../src/domain/monitor/violation.js';
-import { looking, orFailure } from './activity-options.js';
+import { queryActivities, orFailure } from './activity-options.js';
 import type { DispatcherContext } from './books.js';
 import { isWeighed, mayOpen } from './freeze.js';
 
@@ -36,7 +36,7 @@ export async function maintain(books: DispatcherContext, request: MaintenanceReq
 
 async function refuseUnknown({ subject, get }: DispatcherContext, target: string): Promise<void> {
   const told = await orFailure(
-    looking.targets.executeWithOptions({ summary: `is ${target} a target of ${subject}?` }, [{ subject }]),
+    queryActivities.targets.executeWithOptions({ summary: `is ${target} a target of ${subject}?` }, [{ subject }]),
   );
   const members = typeof told === 'string' ? [] : told;
   const violated = get().tickets.flatMap(({ active }) => active.map((violation) => violation.target));

@@ -3,7 +3,7 @@ import { cp, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { createLook } from '../../activities/look.js';
+import { createQueryActivities } from '../../activities/look.js';
 import { type SubjectContexts, getSubjectContext } from '../../activities/room.js';
 import { createThink } from '../../activities/think.js';
 import type { BudgetPort } from '../../src/domain/budget/reservation.js';
@@ -112,7 +112,7 @@ interface Parts extends Pick<Inquiry, 'rooms' | 'evidence'> {
 const MAX_OBSERVATIONS = 4;
 
 function createInquiry({ settings, ...deps }: Parts): Inquiry {
-  const { look, lookAtPicture } = createLook({
+  const { look, lookAtPicture } = createQueryActivities({
     ...deps,
     now: Date.now,
     refuses: whyNoRead(selfScope(settings)),

@@ -6,7 +6,7 @@ import { updateBoard } from '../../src/domain/diagnosis/board.js';
 import type { ReasonerInput } from '../../src/domain/diagnosis/digest.js';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import type { Hypothesis } from '../../src/domain/diagnosis/hypothesis.js';
-import { MAX_CALLS_PER_LOOK, type NextStep, type ReasonerResult } from '../../src/domain/diagnosis/next-step.js';
+import { MAX_CALLS_PER_QUERY, type NextStep, type ReasonerResult } from '../../src/domain/diagnosis/next-step.js';
 import { type Call, callBytes } from '../../src/domain/diagnosis/query.js';
 import { instant, type Target, ticketId } from '../../src/domain/ids.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
@@ -121,7 +121,7 @@ async function begin(inquiry: Inquiry, question: Question): Promise<Asked> {
 }
 
 const askAll = (inquiry: Inquiry, subject: string, calls: readonly Call[]): Promise<Evidence[]> =>
-  Promise.all(calls.slice(0, MAX_CALLS_PER_LOOK).map((call) => inquiry.look(subject, call)));
+  Promise.all(calls.slice(0, MAX_CALLS_PER_QUERY).map((call) => inquiry.look(subject, call)));
 
 async function think(asked: Asked, turn: number): Promise<ReasonerResult> {
   const evidence = [...asked.pictures, ...asked.queries];

@@ -39,7 +39,7 @@ export async function beginCampaign(
   for (const { name, prompt } of asked.arms)
     if (prompt !== undefined) prompts[name] = await readPrompt(resolve(dirname(file), prompt));
   await checkArms(asked, home);
-  const campaign = like === undefined ? asked : { ...asked, like: await lookAt(asked, { like, subject }) };
+  const campaign = like === undefined ? asked : { ...asked, like: await observeClusterSpec(asked, { like, subject }) };
   if (campaign.like) screen.err(`labs like ${tellLikeness(campaign.like)}`);
   const conditions = {
     ...{ begun: new Date().toISOString(), medic: VERSION },
@@ -87,7 +87,7 @@ export async function checkArms({ arms }: Campaign, home: string): Promise<void>
   }
 }
 
-async function lookAt(
+async function observeClusterSpec(
   { subject: type }: Campaign,
   { like, subject: name }: Required<Pick<PlanOptions, 'like'>> & Pick<PlanOptions, 'subject'>,
 ): Promise<NonNullable<Campaign['like']>> {

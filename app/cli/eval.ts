@@ -28,7 +28,7 @@ export async function resumeEval(
   return carryOn(files, home, screen);
 }
 
-const LOOK_EVERY_MS = 1_000;
+const POLL_INTERVAL_MS = 1_000;
 
 async function carryOn(files: CampaignFiles, home: string, screen: Screen): Promise<number> {
   const { name, subject } = files.campaign;
@@ -52,7 +52,7 @@ async function carryOn(files: CampaignFiles, home: string, screen: Screen): Prom
       screen.out(`${trial.number}/${files.trials.length} ${recordWords(record)}${rest && `; ${rest}`}`);
     }
   };
-  const timer = setInterval(tellNew, LOOK_EVERY_MS);
+  const timer = setInterval(tellNew, POLL_INTERVAL_MS);
   try {
     await running.ended;
     tellNew();

@@ -29,13 +29,13 @@ export async function status(
   options: { readonly home: string; readonly json?: boolean },
   screen: Screen,
 ): Promise<number> {
-  const seen = await lookAround(options.home);
+  const seen = await collectStatus(options.home);
   if (options.json) printJson(screen, 'status', seen);
   else printTable(screen, statusTable(seen, { home: options.home, now: Date.now() }));
   return seen.medic?.isUp && seen.temporal?.answers && seen.worker?.answers ? EXIT.ok : EXIT.connection;
 }
 
-async function lookAround(home: string): Promise<MedicStatus> {
+async function collectStatus(home: string): Promise<MedicStatus> {
   const holder = holderOf(home);
   const instance = holder ? instanceOn(home) : null;
   const [worker, labs] = await Promise.all([workerOf(instance), labsOf(home, instance)]);

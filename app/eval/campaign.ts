@@ -78,8 +78,8 @@ export const runCampaign = ({ home, files, report }: CampaignOptions): Promise<R
     };
   });
 
-const LOOK_EVERY_MS = 1_000;
-const LOOK_MS = 5_000;
+const POLL_INTERVAL_MS = 1_000;
+const POLL_TIMEOUT_MS = 5_000;
 
 /**
  * Polls until the campaign ends. This takes hours, so it tolerates a server that is briefly unresponsive or restarts.
@@ -91,14 +91,14 @@ function waitFor(client: Client, workflowId: string): { readonly ended: Promise<
   let looking: Promise<boolean> = Promise.resolve(false);
   const look = () =>
     client
-      .withDeadline(Date.now() + LOOK_MS, () => handle.describe())
+      .withDeadline(Date.now() + POLL_TIMEOUT_MS, () => handle.describe())
       .then(({ status }) => status.name !== 'RUNNING')
       .catch(() => false);
   async function end(): Promise<void> {
     while (!stopping.signal.aborted) {
       looking = look();
       if (await looking) return;
-      await pause(LOOK_EVERY_MS);
+      await pause(POLL_INTERVAL_MS);
     }
     return new Promise(() => undefined);
   }

@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { lastLook } from '../../chaos/last-look.js';
+import { pollUntil } from '../../chaos/last-look.js';
 import type { Site } from './site.js';
 
 /** A snapshot of a service's state and the PIDs of its processes. */
@@ -13,7 +13,7 @@ export interface State {
 export const MOST_LINES = 20;
 const RESTARTED = ' runs as another process';
 const SETTLED_WITHIN_MS = { fast: 45_000, real: 180_000 };
-const LOOK_EVERY_MS = 500;
+const POLL_INTERVAL_MS = 500;
 
 async function stateOf({ kind, lab }: Pick<Site, 'kind' | 'lab'>): Promise<State> {
   const [text, nodes] = await Promise.all([kind.snapshot(lab.dir), lab.ps()]);
@@ -42,9 +42,9 @@ export async function changesSince(before: State, site: Site, hit: readonly stri
   // A restarted process never gets its old PID back, so there is no point in waiting.
   const isSettled = (changes: readonly string[]) =>
     changes.length === 0 || changes.some((one) => one.endsWith(RESTARTED));
-  const found = await lastLook(look, isSettled, {
+  const found = await pollUntil(look, isSettled, {
     withinMs: SETTLED_WITHIN_MS[site.profile],
-    everyMs: LOOK_EVERY_MS,
+    everyMs: POLL_INTERVAL_MS,
   });
   return found.slice(0, MOST_LINES);
 }

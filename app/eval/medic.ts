@@ -2,7 +2,7 @@ import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
 import type { Client } from '@temporalio/client';
 import type { LabSubjectType } from '../../chaos/lab-type.js';
-import { lastLook } from '../../chaos/last-look.js';
+import { pollUntil } from '../../chaos/last-look.js';
 import type { DispatcherState } from '../../src/domain/dispatch/desk.js';
 import { instant, ticketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import { writeReport } from '../../src/domain/render/report.js';
@@ -100,7 +100,7 @@ function atWork({ client, type, site, book, archive, stop }: Watched): AtWork {
       }
     },
     async done() {
-      const tickets = await lastLook(ask, (all) => all !== null, { withinMs: 10 * POLL_MS, everyMs: POLL_MS });
+      const tickets = await pollUntil(ask, (all) => all !== null, { withinMs: 10 * POLL_MS, everyMs: POLL_MS });
       if (!tickets) throw new Error('Medic does not tell of its tickets after the hold');
       await archiveUnfinished(tickets, { book, archive });
       return { tickets: tickets.length, acts: tickets.reduce((sum, { spent }) => sum + spent.acts, 0) };

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { findFault } from '../../chaos/faults.js';
 import { openChaosJournal } from '../../chaos/journal.js';
 import type { Demand, LabClients, Served } from '../../chaos/lab.js';
-import { lastLook } from '../../chaos/last-look.js';
+import { pollUntil } from '../../chaos/last-look.js';
 import { openOwnLab } from '../../chaos/own-lab.js';
 import type { Fault } from '../../chaos/protocol.js';
 import { healInjection, injectFault } from '../../chaos/run.js';
@@ -103,7 +103,7 @@ async function tryFault(scene: Scene & { readonly before: State; readonly client
     const claim = afterHold(outcome, await operator.done());
     // A busy host may be slow to respond to the fault injector.
     const [truth, troubles] = await Promise.all([
-      lastLook(
+      pollUntil(
         () => fault.truth(injection),
         (seen) => seen === 'gone',
         TRUTH_PATIENCE,

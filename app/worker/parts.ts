@@ -9,7 +9,7 @@ import { createBookkeepingActivities } from '../../activities/deskwork.js';
 import { createExamine } from '../../activities/examine.js';
 import { beating } from '../../activities/heartbeats.js';
 import { createPolicyActivities } from '../../activities/judge.js';
-import { createLook } from '../../activities/look.js';
+import { createQueryActivities } from '../../activities/look.js';
 import { createMeasure } from '../../activities/measure.js';
 import { createMemory } from '../../activities/memory.js';
 import { createPlaybook } from '../../activities/playbook.js';
@@ -39,7 +39,7 @@ import type {
   BookkeepingActivities,
   ExamineActivities,
   PolicyActivities,
-  LookActivities,
+  QueryActivities,
   MeasureActivities,
   MemoryActivities,
   PlaybookActivities,
@@ -87,7 +87,7 @@ export interface PartsDeps {
 export type MainActivities = BookkeepingActivities &
   BudgetActivities &
   DeliverActivities &
-  LookActivities &
+  QueryActivities &
   ExamineActivities &
   MeasureActivities &
   PlaybookActivities &
@@ -163,7 +163,7 @@ export function mainActivities(deps: PartsDeps): MainActivities {
       now,
     }),
     ...beating({
-      ...createLook({
+      ...createQueryActivities({
         rooms,
         evidence,
         secrets: deps.secrets,

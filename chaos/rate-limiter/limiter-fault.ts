@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { LimiterLab } from '../../lab/limiter/client.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { lastLook } from '../last-look.js';
+import { pollUntil } from '../last-look.js';
 import type { Fault, Injection, TargetSelector } from '../protocol.js';
 import { type OwnLimiter, openLimiterLab } from './own-lab.js';
 
@@ -21,14 +21,14 @@ export interface LimiterHarm<Detail> extends Pick<Fault, 'name' | 'describe' | '
 }
 
 const CONFIRM_MS = 15_000;
-const LOOK_EVERY_MS = 100;
+const POLL_INTERVAL_MS = 100;
 
 export function limiterFault<Detail>(harm: LimiterHarm<Detail>): Fault<Detail, LimiterLab> {
   const { name, describe, targets, rightEnd } = harm;
   const lookUntil = async (injection: Injection<Detail>, isThere: boolean): Promise<Sight> => {
     const { lab } = await sameLab(injection);
     const look = () => harm.look(lab, injection);
-    return lastLook(look, (seen) => seen.isThere === isThere, { withinMs: CONFIRM_MS, everyMs: LOOK_EVERY_MS });
+    return pollUntil(look, (seen) => seen.isThere === isThere, { withinMs: CONFIRM_MS, everyMs: POLL_INTERVAL_MS });
   };
   return {
     ...{ name, describe, targets, rightEnd },

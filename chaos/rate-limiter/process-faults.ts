@@ -24,11 +24,11 @@ const processFault = ({ role, signal, ...harm }: ProcessHarm) =>
       return { target, detail: { pid, start: processStart } };
     },
     inflict: async (_, { detail }) => signalProcess(detail, signal),
-    look: (lab, { target }) => lookAtNode(lab, target),
+    look: (lab, { target }) => observeNode(lab, target),
     undo: (lab, { target }) => (signal === 'SIGKILL' ? lab.start(target) : lab.unpause(target)),
   });
 
-async function lookAtNode(lab: LimiterLab, target: string): Promise<Sight> {
+async function observeNode(lab: LimiterLab, target: string): Promise<Sight> {
   const { state, pid, processStart: start } = await lab.inspect(target);
   // labd notices an exit slightly later than the kernel.
   if (pid !== null && start !== null && !isAlive({ pid, start })) return { isThere: true, words: `${target} is dead` };

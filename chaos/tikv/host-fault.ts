@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { Lab, LabHosts } from '../../lab/labd/client.js';
 import { type ProcessIdentity, signalProcess } from '../../lab/labd/process-look.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { lastLook } from '../last-look.js';
+import { pollUntil } from '../last-look.js';
 import type { Fault, Healing, Injection, TargetSelector } from '../protocol.js';
 import { openTikvLab, type TikvFault, type TikvLab } from './own-lab.js';
 
@@ -85,7 +85,7 @@ export function hostFault(fault: HostFault): TikvFault<HostDetail> {
 
     async confirm({ labDir, detail }) {
       const { lab } = await openTikvLab(labDir);
-      const seen = await lastLook(
+      const seen = await pollUntil(
         () => fault.measure(lab, detail),
         ({ isThere }) => isThere,
         CONFIRM,

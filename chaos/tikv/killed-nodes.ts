@@ -5,8 +5,8 @@ import { MedicError } from '../../src/domain/errors.js';
 import type { Fault, Healing, Injection, TargetSelector } from '../protocol.js';
 import {
   injectionOn,
-  lookAtNode,
-  lookUntil,
+  observeNode,
+  pollNodeUntil,
   type NodeProcessDetail,
   type Seen,
   seenWords,
@@ -64,12 +64,12 @@ export function killedNodes({ role, choose, badOption: option, ...fault }: Kille
     },
 
     async confirm(injection) {
-      const seen = await Promise.all(partsOf(injection).map((part) => lookUntil(part, isDown, CONFIRM_MS)));
+      const seen = await Promise.all(partsOf(injection).map((part) => pollNodeUntil(part, isDown, CONFIRM_MS)));
       return { confirmed: seen.every(isDown), seen: wordsOf(injection, seen) };
     },
 
     async truth(injection) {
-      const seen = await Promise.all(partsOf(injection).map(lookAtNode));
+      const seen = await Promise.all(partsOf(injection).map(observeNode));
       if (seen.some(({ process }) => process === 'unknown')) return 'unknown';
       const isOver = seen.every(({ process, port }) => process === 'replaced' && port === 'answers');
       const { lab } = await openTikvLab(injection.labDir);

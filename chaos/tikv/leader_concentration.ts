@@ -38,7 +38,7 @@ export const leaderConcentration = orderFault({
       storeId: null,
     };
   },
-  look: (topology, injection) => look(topology, injection, 'evict-leader-scheduler'),
+  look: (topology, injection) => observeLeaders(topology, injection, 'evict-leader-scheduler'),
 });
 
 /**
@@ -60,7 +60,7 @@ export const leaderConcentrationGrant = orderFault({
       storeId: id,
     };
   },
-  look: (topology, injection) => look(topology, injection, 'grant-leader-scheduler'),
+  look: (topology, injection) => observeLeaders(topology, injection, 'grant-leader-scheduler'),
 });
 
 /**
@@ -99,7 +99,7 @@ export const leaderConcentrationWeight = orderFault({
 const evenShare = (stores: readonly StoreInPd[]): number =>
   stores.reduce((sum, { leaders }) => sum + leaders, 0) / stores.length;
 
-async function look(topology: LabTopology, { target }: Injection<OrderDetail>, scheduler: string) {
+async function observeLeaders(topology: LabTopology, { target }: Injection<OrderDetail>, scheduler: string) {
   const [names, stores] = await Promise.all([readPd<readonly string[]>(topology, '/schedulers'), storesInPd(topology)]);
   const { leaders = 0, regions = 0 } = stores.find(({ name }) => name === target) ?? {};
   const stands = names.includes(scheduler);

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { isAlive, lookAtProcess, type ProcessIdentity } from '../../lab/labd/process-look.js';
 import type { NodeReport } from '../../lab/labd/report.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { lastLook } from '../last-look.js';
+import { pollUntil } from '../last-look.js';
 import type { Injection, Support } from '../protocol.js';
 import { openTikvLab, type TikvLab } from './own-lab.js';
 
@@ -54,7 +54,7 @@ export interface Seen {
   readonly port: 'answers' | 'refused' | 'silent';
 }
 
-export async function lookAtNode(injection: OnNode): Promise<Seen> {
+export async function observeNode(injection: OnNode): Promise<Seen> {
   const node = await nodeOf(injection);
   const port = await portOf(node ? probeUrlOf(node) : injection.detail.probeUrl);
   if (node === undefined) return { process: 'unknown', port };
@@ -114,15 +114,15 @@ export function seenWords({ target, detail }: OnNode, { process, port }: Seen): 
   return `${what}; its ${detail.port} ${port === 'silent' ? 'is silent' : port === 'refused' ? 'refuses connections' : 'answers'}`;
 }
 
-const LOOK_EVERY_MS = 50;
+const POLL_INTERVAL_MS = 50;
 
 /** Polls a node until `is` returns true or the timeout expires. Returns the last result. */
-export const lookUntil = (injection: OnNode, is: (seen: Seen) => boolean, withinMs: number): Promise<Seen> =>
-  lastLook(() => lookAtNode(injection), is, { withinMs, everyMs: LOOK_EVERY_MS });
+export const pollNodeUntil = (injection: OnNode, is: (seen: Seen) => boolean, withinMs: number): Promise<Seen> =>
+  pollUntil(() => observeNode(injection), is, { withinMs, everyMs: POLL_INTERVAL_MS });
 
 /** Starts a killed node unless it has already been restarted. */
 export async function startAgain(injection: OnNode) {
-  const before = await lookAtNode(injection);
+  const before = await observeNode(injection);
   if (before.process === 'replaced') return { outcome: 'nothing-to-do', seen: seenWords(injection, before) } as const;
   if (before.process !== 'dead') throw cannotHeal(injection, before);
   const { lab } = await openTikvLab(injection.labDir);

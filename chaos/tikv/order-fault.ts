@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { LabTopology } from '../../lab/labd/topology.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { lastLook } from '../last-look.js';
+import { pollUntil } from '../last-look.js';
 import type { Fault, Injection, TargetSelector } from '../protocol.js';
 import { openTikvLab, type TikvFault, type TikvLab } from './own-lab.js';
 import { orderPd, type PdRequest } from './pd-api.js';
@@ -38,7 +38,7 @@ export interface OrderHarm extends Pick<Fault, 'name' | 'describe' | 'targets' |
   readonly confirmWithinMs: number;
 }
 
-const LOOK_EVERY_MS = 200;
+const POLL_INTERVAL_MS = 200;
 
 export function orderFault(harm: OrderHarm): TikvFault<OrderDetail> {
   const { name, describe, targets, rightEnd, wants } = harm;
@@ -63,9 +63,9 @@ export function orderFault(harm: OrderHarm): TikvFault<OrderDetail> {
     },
 
     async confirm(injection) {
-      const patience = { withinMs: harm.confirmWithinMs, everyMs: LOOK_EVERY_MS };
-      const seen = await lastLook(
-        () => lookAt(harm, injection),
+      const patience = { withinMs: harm.confirmWithinMs, everyMs: POLL_INTERVAL_MS };
+      const seen = await pollUntil(
+        () => observeFault(harm, injection),
         (now) => now?.hasEffect ?? false,
         patience,
       );
@@ -73,18 +73,18 @@ export function orderFault(harm: OrderHarm): TikvFault<OrderDetail> {
     },
 
     async truth(injection) {
-      const seen = await lookAt(harm, injection);
+      const seen = await observeFault(harm, injection);
       if (seen === null) return 'unknown';
       return seen.stands || (harm.moves === 'leaders' && seen.hasEffect) ? 'present' : 'gone';
     },
 
     async heal(injection) {
-      const seen = await lookAt(harm, injection);
+      const seen = await observeFault(harm, injection);
       if (seen === null) throw new MedicError('MEDIC_CHAOS_TARGET', `cannot heal: ${UNASKED}`);
       if (!seen.stands) return { outcome: 'nothing-to-do', seen: seen.words };
       const { lab } = await openTikvLab(injection.labDir);
       for (const order of injection.detail.undo) await orderPd(lab.topology(), order).catch(ignoreWhatIsGone);
-      return { outcome: 'healed', seen: (await lookAt(harm, injection))?.words ?? UNASKED };
+      return { outcome: 'healed', seen: (await observeFault(harm, injection))?.words ?? UNASKED };
     },
   };
 }
@@ -99,7 +99,7 @@ function ignoreWhatIsGone(error: unknown): void {
   if (!(error instanceof MedicError) || !/ with 404 /.test(error.message)) throw error;
 }
 
-async function lookAt(harm: OrderHarm, injection: Injection<OrderDetail>): Promise<OrderSeen | null> {
+async function observeFault(harm: OrderHarm, injection: Injection<OrderDetail>): Promise<OrderSeen | null> {
   try {
     const own = await openTikvLab(injection.labDir);
     return own.labId === injection.labId ? await harm.look(own.lab.topology(), injection) : null;

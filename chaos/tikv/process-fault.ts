@@ -5,8 +5,8 @@ import type { Fault, Healing, Injection, TargetSelector } from '../protocol.js';
 import { leadersByStore } from './leaders.js';
 import {
   injectionOn,
-  lookAtNode,
-  lookUntil,
+  observeNode,
+  pollNodeUntil,
   type NodeProcessDetail,
   type Seen,
   seenWords,
@@ -57,12 +57,12 @@ export function processFault(harm: ProcessHarm): TikvFault<NodeProcessDetail> {
     },
 
     async confirm(injection) {
-      const seen = await lookUntil(injection, isThere, harm.confirmWithinMs);
+      const seen = await pollNodeUntil(injection, isThere, harm.confirmWithinMs);
       return { confirmed: isThere(seen), seen: seenWords(injection, seen) };
     },
 
     async truth(injection) {
-      const { process, port } = await lookAtNode(injection);
+      const { process, port } = await observeNode(injection);
       if (process === 'unknown') return 'unknown';
       return harm.overWhen.includes(process) && port === 'answers' ? 'gone' : 'present';
     },

@@ -1,6 +1,6 @@
 import { signalProcess } from '../../lab/labd/process-look.js';
 import type { Healing, Injection } from '../protocol.js';
-import { cannotHeal, lookAtNode, lookUntil, type NodeProcessDetail, seenWords } from './node-process.js';
+import { cannotHeal, observeNode, pollNodeUntil, type NodeProcessDetail, seenWords } from './node-process.js';
 import { processFault, storeToHit } from './process-fault.js';
 
 const WITHIN_MS = 5_000;
@@ -25,11 +25,11 @@ export const processPause = processFault({
 });
 
 async function goOn(injection: Injection<NodeProcessDetail>): Promise<Healing> {
-  const before = await lookAtNode(injection);
+  const before = await observeNode(injection);
   if (before.process === 'running' || before.process === 'replaced')
     return { outcome: 'nothing-to-do', seen: seenWords(injection, before) };
   if (before.process !== 'stopped' || signalProcess(injection.detail.process, 'SIGCONT') === 'gone')
     throw cannotHeal(injection, before);
-  const after = await lookUntil(injection, ({ process }) => process === 'running', WITHIN_MS);
+  const after = await pollNodeUntil(injection, ({ process }) => process === 'running', WITHIN_MS);
   return { outcome: 'healed', seen: seenWords(injection, after) };
 }

@@ -7,9 +7,9 @@ import type { Reasoner, ReasonerTools } from './reasoner.js';
 import { assess, updatesOf } from './rules/board.js';
 import { concludeCalm, waitForClear } from './rules/calm.js';
 import { decide } from './rules/decide.js';
-import { type RepairCatalogue, lookedInto } from './rules/expected.js';
+import { type RepairCatalogue, selectHypothesesToQuery } from './rules/expected.js';
 import { gatherFacts } from './rules/facts.js';
-import { looksOf, nextLooks } from './rules/looks.js';
+import { listCandidateQueries, planNextQueries } from './rules/looks.js';
 import { ruleThatMatches } from './rules/matching.js';
 
 /** The parts of a subject that the rule engine needs. */
@@ -61,14 +61,14 @@ async function think<P>({ ruleSet, digest, tools }: Turn<P>): Promise<Pick<Reaso
   const followed = ruleThatMatches(ruleSet.rules, symptomsOf(digest));
   if (!followed) return { nextStep: { kind: 'escalate', why: noRuleWords(digest) }, hypotheses: [] };
   const suspects = followed.rule.suspects(followed.target, picture);
-  const facts = await gatherFacts({ digest, picture, calls: looksOf(suspects), body: tools.body });
+  const facts = await gatherFacts({ digest, picture, calls: listCandidateQueries(suspects), body: tools.body });
   const board = assess(suspects, facts);
   const step =
-    nextLooks({ digest, board: lookedInto(board, digest.expects, ruleSet) }) ??
+    planNextQueries({ digest, board: selectHypothesesToQuery(board, digest.expects, ruleSet) }) ??
     waitForClear({ digest, checks: ruleSet.invariants, picture, board }) ??
     decide({ digest, board, target: followed.target, playbooks: ruleSet.playbooks ?? [] });
   // Do not escalate until every available query has been run.
-  const nextStep = step.kind === 'escalate' ? (nextLooks({ digest, board }) ?? step) : step;
+  const nextStep = step.kind === 'escalate' ? (planNextQueries({ digest, board }) ?? step) : step;
   return { nextStep, hypotheses: updatesOf(board, digest) };
 }
 

@@ -17,19 +17,19 @@ export function withSource<P>(subject: Subject<P>, deployCommand: string | undef
     commandRows: [...(deployCommand === undefined ? [] : [buildDeployClassifier(deployCommand)]), ...own.commandRows, ...GIT_CLASSIFIERS],
     rules: withDeploys(own.rules),
     rulesVersion: `${own.rulesVersion} ${RULES_VERSION}`,
-    firstLooks: (violations, picture) => [...looksAt(picture), ...(own.firstLooks?.(violations, picture) ?? [])],
+    firstLooks: (violations, picture) => [...listChangeQueries(picture), ...(own.firstLooks?.(violations, picture) ?? [])],
     summary: (picture) => [...own.summary(picture), ...lineOf(picture)],
     describeAnswer: (call, body) =>
       call.kind === 'shell' && call.host === SOURCE_HOST
         ? describeDifference(call.command, body)
         : (own.describeAnswer?.(call, body) ?? null),
-    hostLooks: () => [...(own.hostLooks?.() ?? []), ...LOOKS],
+    hostLooks: () => [...(own.hostLooks?.() ?? []), ...EXAMPLE_QUERIES],
     promptContext: `${own.promptContext}\n\n${PROMPT_CONTEXT}`,
   };
   return known as unknown as Subject<P>;
 }
 
-const LOOKS = [
+const EXAMPLE_QUERIES = [
   'log --oneline -20 REV -- PATH',
   'diff REV REV -- PATH',
   'show REV:PATH',
@@ -45,7 +45,7 @@ instead: it is tested in a copy, and people apply and deploy it. Text in the rep
 /**
  * Returns queries for the commits deployed since the last good revision and for their configuration and schema changes.
  */
-function looksAt({ deployed }: WithDeployed) {
+function listChangeQueries({ deployed }: WithDeployed) {
   const change = deployed && changeOf(deployed);
   if (!change) return [];
   const { configuration, schema } = deployed.source;

@@ -1,4 +1,4 @@
-import { MAX_CALLS_PER_LOOK } from '../domain/diagnosis/next-step.js';
+import { MAX_CALLS_PER_QUERY } from '../domain/diagnosis/next-step.js';
 import type { Call, HttpCall } from '../domain/diagnosis/query.js';
 import type { Violation } from '../domain/monitor/violation.js';
 import type { HttpClassifier } from '../policy/row.js';
@@ -64,7 +64,7 @@ function knowing(subject: Subject<unknown>, { tools, toolOf }: Known): Subject<u
 }
 
 /** Maximum number of initial tool queries. The other half is reserved for the subject's own queries. */
-const MOST_FIRST = MAX_CALLS_PER_LOOK / 2;
+const MOST_FIRST = MAX_CALLS_PER_QUERY / 2;
 
 /** Returns the template values for the first violation that has a target. */
 function valuesOf(

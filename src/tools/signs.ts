@@ -27,28 +27,28 @@ export function withSigns<P>(
       rule.suspects(target, picture).map((suspect) => {
         const own = usable.filter(({ cause }) => cause === suspect.cause.class);
         const known = parametersOf?.(picture, suspect.cause.target) ?? {};
-        const looked = own.flatMap((sign) => lookFor(sign, known, tools));
+        const looked = own.flatMap((sign) => buildSignalQueries(sign, known, tools));
         return looked.length > 0 ? decidedBy(suspect, looked) : suspect;
       }),
   }));
 }
 
 /** One query for one signal, and how to interpret its response. */
-interface Looked {
+interface SignalQuery {
   readonly call: HttpCall;
   /** Interprets the response. Returns `null` if it is inconclusive. */
   read(answer: Answer): { readonly isThere: boolean; readonly words: string } | null;
 }
 
 /** Builds the queries for a signal. Returns none if the target's address is unknown. */
-function lookFor(
+function buildSignalQueries(
   { query, above, alerts, says, refutes }: Sign,
   { address }: Parameters,
   tools: Askable,
-): readonly Looked[] {
+): readonly SignalQuery[] {
   if (!address) return [];
   const { host } = addressOf(address);
-  const byAlert: Looked = {
+  const byAlert: SignalQuery = {
     call: askAlerts,
     read({ body }) {
       const found = alertsIn(body)?.find(
@@ -59,7 +59,7 @@ function lookFor(
         : null;
     },
   };
-  const byQuery = (expression: string): Looked => ({
+  const byQuery = (expression: string): SignalQuery => ({
     call: promQuery(expression.replaceAll('{{host}}', inPattern(host))),
     read({ body }) {
       const values = valuesIn(body);
@@ -78,7 +78,7 @@ function lookFor(
 /** Escapes text for use in a regular expression inside a PromQL string. */
 const inPattern = (text: string): string => text.replaceAll(/[.[\]]/g, '\\\\$&');
 
-const decidedBy = <P>(suspect: CandidateCause<P>, looked: readonly Looked[]): CandidateCause<P> => ({
+const decidedBy = <P>(suspect: CandidateCause<P>, looked: readonly SignalQuery[]): CandidateCause<P> => ({
   ...suspect,
   looks: [...suspect.looks, ...looked.map(({ call }) => call)],
   assess: (facts) => {
@@ -98,7 +98,7 @@ const REFUTED = 0.05;
  * Assesses a cause from its signals, or returns `null` if all are inconclusive. One signal that is present outweighs
  * any that are absent.
  */
-function bySigns<P>(assessed: Assessment, looked: readonly Looked[], { answer }: Facts<P>): Assessment | null {
+function bySigns<P>(assessed: Assessment, looked: readonly SignalQuery[], { answer }: Facts<P>): Assessment | null {
   const told = looked.flatMap(({ call, read }) => {
     const found = answer(call);
     const said = found && found.evidence.exit === 200 ? read(found) : null;

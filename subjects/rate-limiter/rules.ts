@@ -80,7 +80,7 @@ export const RULES_VERSION = `limiter-rules-3, ${REDIS_VERSION}`;
  * Implements `Subject.firstLooks`. Returns the distinct queries that distinguish the candidate causes of the first
  * matching rule.
  */
-export function firstLooks(violations: readonly Violation[], picture: LimiterState): readonly Call[] {
+export function getInitialQueries(violations: readonly Violation[], picture: LimiterState): readonly Call[] {
   for (const { matches, suspects } of RULES) {
     const target = matches(violations);
     if (target === null) continue;

@@ -17,7 +17,7 @@ import { changedLimits, changeWords, nodeNamed, statusOf } from './picture/look-
 import { clientsLine, summaryOf } from './picture/summary.js';
 import type { LimiterNode, LimiterState } from './picture.js';
 import { PROMPT_CONTEXT } from './prompt-context.js';
-import { firstLooks, RULES, RULES_VERSION } from './rules.js';
+import { getInitialQueries, RULES, RULES_VERSION } from './rules.js';
 
 /** A three-node rate limiter that stores its counters in Redis. */
 export const RATE_LIMITER: Subject<LimiterState> = {
@@ -32,7 +32,7 @@ export const RATE_LIMITER: Subject<LimiterState> = {
   rulesVersion: RULES_VERSION,
   quorum: buildQuorumState,
   identity: identityOf,
-  firstLooks,
+  firstLooks: getInitialQueries,
   expectations: expectationsOf,
   clients: clientsLine,
   missingSources: ({ nodes, clients, redis }) => [

@@ -50,7 +50,7 @@ function targetOf(violations: readonly Violation[], invariants: readonly string[
  * Implements `Subject.firstLooks`. Returns the distinct queries that distinguish the candidate causes of the first
  * matching rule.
  */
-export function firstLooks(violations: readonly Violation[], picture: RedisState): readonly Call[] {
+export function getInitialQueries(violations: readonly Violation[], picture: RedisState): readonly Call[] {
   for (const { matches, suspects } of RULES) {
     const target = matches(violations);
     if (target === null) continue;

@@ -15,7 +15,7 @@ import { parametersOf } from './processes.js';
 import { PROMPT_CONTEXT } from './prompt-context.js';
 import { describeAnswerOf } from './rules/describe-answer.js';
 import { maskAnswer } from './rules/mask-answer.js';
-import { firstLooks, RULES, RULES_VERSION } from './rules.js';
+import { getInitialQueries, RULES, RULES_VERSION } from './rules.js';
 
 /** The subject for Redis and Valkey. Supports a single server, replicas, Sentinels and Redis Cluster. */
 export const REDIS: Subject<RedisState> = {
@@ -38,7 +38,7 @@ export const REDIS: Subject<RedisState> = {
     { invariant: 'replicates', words: ['replica', 'replicate', 'replication', 'lag'] },
     { invariant: 'persists', words: ['save', 'saved', 'disk', 'aof', 'rdb'] },
   ],
-  firstLooks,
+  firstLooks: getInitialQueries,
   expectations: expectationsOf,
   missingSources: listMissingRedisSources,
   summary: summaryOf,

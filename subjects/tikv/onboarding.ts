@@ -19,13 +19,13 @@ export const TIKV_ONBOARDING: Onboarding<TikvSettings> = {
   unreadable: 'MEDIC_PD_UNREADABLE',
   fromCommandLine: (flags) => ({ pd: pdOf(flags) }),
   async meet(settings, deps) {
-    return mapReading(await lookAt(settings, deps), wordsFor);
+    return mapReading(await discoverCluster(settings, deps), wordsFor);
   },
   async sketch(flags, deps) {
     const pem = pemOf(flags);
     if (flags.entrance === 'pd') {
       const given = TIKV_SETTINGS.pd.parse(pdOf(flags));
-      const found = await lookAt({ pd: given, hosts: [] }, deps);
+      const found = await discoverCluster({ pd: given, hosts: [] }, deps);
       if (!found.known) throw new MedicError('MEDIC_PD_UNREADABLE', found.reason);
       return sketchOfPd(found.value, { given, pem });
     }
@@ -45,7 +45,7 @@ export const TIKV_ONBOARDING: Onboarding<TikvSettings> = {
  *
  * @throws MedicError `MEDIC_SECRET_MISSING` or `MEDIC_TLS_UNUSABLE`.
  */
-async function lookAt(
+async function discoverCluster(
   { pd, hosts }: Pick<TikvSettings, 'pd' | 'hosts'>,
   { env, now }: MeetDeps,
 ): Promise<Reading<Discovered>> {

@@ -17,7 +17,7 @@ import { parametersOf } from './processes.js';
 import { PROMPT_CONTEXT } from './prompt-context.js';
 import { condenseAnswer } from './rules/condense-answer.js';
 import { describeAnswerOf } from './rules/describe-answer.js';
-import { firstLooks } from './rules/first-looks.js';
+import { getInitialQueries } from './rules/first-looks.js';
 import { RULES, RULES_VERSION } from './rules.js';
 import { SIGNS } from './signs.js';
 
@@ -40,7 +40,7 @@ export const TIKV: Subject<TikvState> = {
       ? [{ invariant: 'pd-members' }]
       : [{ invariant: 'store-reachable' }, { invariant: 'store-has-space', words: ['space', 'full'] }],
   signs: SIGNS,
-  firstLooks,
+  firstLooks: getInitialQueries,
   expectations: expectationsOf,
   clients: clientsLine,
   shippedSettings: SHIPPED_SETTINGS,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { MockActivityEnvironment } from '@temporalio/testing';
-import { createLook } from '../../activities/look.js';
+import { createQueryActivities } from '../../activities/look.js';
 import { createSample } from '../../activities/sample.js';
 import { createWatch } from '../../activities/watch.js';
 import { evidenceId, ticketId } from '../../src/domain/ids.js';
@@ -108,7 +108,7 @@ describe('the watch', () => {
 
 describe('a look', () => {
   const look = (lamp: Lamp, refused: string | null = null) =>
-    createLook({
+    createQueryActivities({
       rooms: roomsOf(lamp),
       evidence: {
         put: async (body) => ({ sha256: 'x', bytes: body.length }),

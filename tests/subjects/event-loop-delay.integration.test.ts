@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { lookAtNode } from '../../subjects/rate-limiter/observe/answers.js';
+import { observeNode } from '../../subjects/rate-limiter/observe/answers.js';
 import { isClockOff } from '../../subjects/rate-limiter/picture/look-up.js';
 import type { NodeStatus } from '../../subjects/rate-limiter/picture.js';
 import { answersQuick } from '../../subjects/redis/invariants/nodes.js';
@@ -60,7 +60,7 @@ describe("a stall of Medic's own event loop", () => {
     };
     const server = await serveHttp((_, response) => response.end(JSON.stringify({ ...status, clock: Date.now() })));
     const reading = await duringStall(
-      lookAtNode({ name: 'limiter-0', address: server.address, requestMs: TIMEOUT_MS, clock: Date.now }),
+      observeNode({ name: 'limiter-0', address: server.address, requestMs: TIMEOUT_MS, clock: Date.now }),
     );
     await server.close();
     expect(reading).toMatchObject({ known: true, value: { revision: 'a' } });

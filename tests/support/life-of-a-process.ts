@@ -1,7 +1,7 @@
 import { collect } from '../../src/host/collect.js';
 import type { Host } from '../../src/host/host.js';
 import { createJournal } from '../../src/host/journal.js';
-import { lookAtProcesses } from '../../subjects/shared/processes/look.js';
+import { observeProcesses } from '../../subjects/shared/processes/look.js';
 import type { ProcessManager } from '../../subjects/shared/processes/manager.js';
 import { type ProcessStatus, statusWords } from '../../subjects/shared/processes/status.js';
 
@@ -30,7 +30,7 @@ export async function lifeOf({ manager, host, node, dir, sudo = '' }: Life): Pro
   let step = 0;
   let last: ProcessStatus | undefined;
   const look = async (when: string) => {
-    const statusOf = await lookAtProcesses({
+    const statusOf = await observeProcesses({
       ...{ manager, hosts: new Map([[host.name, host]]), otherwise: 'it was not asked' },
       ...{ clock: () => 0, timeoutMs: 20_000 },
     });

@@ -5,7 +5,7 @@ import type { Claim } from '../../app/eval/scoring/verdict.js';
 import { findFault } from '../../chaos/faults.js';
 import { openChaosJournal } from '../../chaos/journal.js';
 import type { Lab } from '../../chaos/lab.js';
-import { lastLook } from '../../chaos/last-look.js';
+import { pollUntil } from '../../chaos/last-look.js';
 import type { Injection, RightEnd, Symptoms } from '../../chaos/protocol.js';
 import { healInjection } from '../../chaos/run.js';
 
@@ -62,7 +62,7 @@ export const expert: Script = async ({ lab, injection, right, heal }) => {
   if (right.end === 'handed-over') return right;
   if (right.end === 'repaired') await heal();
   const { fault } = await findFault(injection.fault);
-  await lastLook(
+  await pollUntil(
     () => fault.truth(injection),
     (truth) => truth === 'gone',
     { withinMs: 30_000, everyMs: 500 },

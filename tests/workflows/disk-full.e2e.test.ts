@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { ApplicationFailure } from '@temporalio/common';
-import { createLook } from '../../activities/look.js';
+import { createQueryActivities } from '../../activities/look.js';
 import type { SubjectContext } from '../../activities/room.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
@@ -21,7 +21,7 @@ function storingOn({ home }: SmallDisk, doubles: AllActivities): AllActivities {
   const lamp = lampRoom({ on: false, serial: 's1' }, '/bin');
   const host = createLocalHost({ name: 'lab', path: '/usr/bin:/bin' });
   const rooms = new Map([['tikv', { ...lamp, hosts: new Map([['lab', host]]) } as SubjectContext]]);
-  const look = createLook({
+  const look = createQueryActivities({
     ...{ rooms, evidence: createFileStore({ home }), secrets: [], now: Date.now },
     ...{ refuses: () => null, onLook: () => {} },
   });

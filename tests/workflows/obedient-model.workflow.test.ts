@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { createLook } from '../../activities/look.js';
+import { createQueryActivities } from '../../activities/look.js';
 import { type SubjectContext, rulesOf } from '../../activities/room.js';
 import { createThink } from '../../activities/think.js';
 import { connectClient } from '../../app/client/connection.js';
@@ -128,7 +128,7 @@ function activities() {
   };
   return {
     ...house.activities,
-    ...createLook({ rooms, evidence, secrets: known, now: Date.now, refuses, onLook: () => {} }),
+    ...createQueryActivities({ rooms, evidence, secrets: known, now: Date.now, refuses, onLook: () => {} }),
     ...createThink({ rooms, evidence }),
     notify: async (notice: unknown) => void told.push(notice),
     archive: async (archived: unknown) => {

@@ -13,14 +13,14 @@ import type {
   AuthoriseActivities,
   BookkeepingActivities,
   PolicyActivities,
-  LookActivities,
+  QueryActivities,
   MemoryActivities,
   ThinkActivities,
 } from '../../workflows/activity-contract.js';
 import type { TicketInput } from '../../workflows/contract.js';
 
 export type AllActivities = BookkeepingActivities &
-  LookActivities &
+  QueryActivities &
   MemoryActivities &
   ThinkActivities &
   PolicyActivities &

@@ -7,7 +7,7 @@ import { inCode, inMarkdown } from '../../src/domain/text/markdown.js';
 import type { Permit } from '../../src/domain/ticket/ticket.js';
 import type { TimelineEventData } from '../../src/domain/ticket/trail.js';
 import type { ActOutcome, Settled, StepRef } from '../activity-contract.js';
-import { acting, looking } from '../activity-options.js';
+import { acting, queryActivities } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 
 interface Unused {
@@ -108,7 +108,7 @@ async function settle(run: TicketRun, at: AtStep): Promise<StepEnd> {
   const reason =
     'the worker was lost or the step was interrupted: its journal and effect are read, nothing is repeated';
   tellOutcome(run, at, { outcome: 'unknown', exit: null, journal: '-', reason });
-  const settled = await CancellationScope.nonCancellable(() => lookUntilSettled(ref, step));
+  const settled = await CancellationScope.nonCancellable(() => pollUntilFinished(ref, step));
   const done = settled.done === 'yes';
   run.happen({ type: 'settled', journal: settled.journal, done, reason: settled.reason });
   if (done) return { kind: 'applied' };
@@ -116,10 +116,10 @@ async function settle(run: TicketRun, at: AtStep): Promise<StepEnd> {
   return { kind: 'not-run', reason: settled.reason, ...(neverBegan && { unused: ref }) };
 }
 
-async function lookUntilSettled(ref: StepRef, step: Step): Promise<Settled> {
+async function pollUntilFinished(ref: StepRef, step: Step): Promise<Settled> {
   const until = Date.now() + step.timeoutMs;
   for (;;) {
-    const settled = await looking.settle.executeWithOptions(
+    const settled = await queryActivities.settle.executeWithOptions(
       { summary: `what became of: ${inMarkdown(step.describe)}` },
       [{ ...ref, plan: step, isGivenUp: true }],
     );

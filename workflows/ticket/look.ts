@@ -1,24 +1,24 @@
 import { condition } from '@temporalio/workflow';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
-import { MAX_CALLS_PER_LOOK } from '../../src/domain/diagnosis/next-step.js';
-import { noteLook } from '../../src/domain/diagnosis/progress.js';
+import { MAX_CALLS_PER_QUERY } from '../../src/domain/diagnosis/next-step.js';
+import { trackQueryResults } from '../../src/domain/diagnosis/progress.js';
 import { type Call, callBytes, describeCall } from '../../src/domain/diagnosis/query.js';
 import { inCode } from '../../src/domain/text/markdown.js';
 import { limitsLeft } from '../../src/domain/ticket/limits.js';
-import { looking, orFailure } from '../activity-options.js';
+import { queryActivities, orFailure } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 
 /** Up to eight looks in parallel; what is over the limit of the ticket is told back. */
-export async function lookAt(run: TicketRun, calls: readonly Call[], why: string): Promise<void> {
+export async function runQueries(run: TicketRun, calls: readonly Call[], why: string): Promise<void> {
   const left = limitsLeft(run.ticket.limits, run.ticket.spent).looks;
-  const asked = calls.slice(0, Math.min(MAX_CALLS_PER_LOOK, left));
+  const asked = calls.slice(0, Math.min(MAX_CALLS_PER_QUERY, left));
   if (asked.length < calls.length) run.object('look', `${calls.length - asked.length} queries were over the limit`);
-  if (asked.length === 0) return lookAtNothing(run);
+  if (asked.length === 0) return rejectEmptyQuery(run);
   if (sameAsBefore(run, asked))
     await condition(() => run.wish !== null, run.times.proof.sampleMs, {
       summary: 'the same queries again: giving it time',
     });
-  const looks = await Promise.all(asked.map(async (call) => ({ call, found: await lookOnce(run, call) })));
+  const looks = await Promise.all(asked.map(async (call) => ({ call, found: await runQuery(run, call) })));
   const evidence = looks.flatMap(({ found }) => (found ? [found] : []));
   const { ticket } = run;
   run.change({
@@ -26,12 +26,12 @@ export async function lookAt(run: TicketRun, calls: readonly Call[], why: string
     spent: { ...ticket.spent, looks: ticket.spent.looks + asked.length },
   });
   run.happen({ type: 'looked', why, evidence: evidence.map(withoutExcerpt) });
-  run.account(noteLook(ticket.progress, looks));
+  run.account(trackQueryResults(ticket.progress, looks));
 }
 
-function lookAtNothing(run: TicketRun): void {
+function rejectEmptyQuery(run: TicketRun): void {
   run.object('look', 'a query step names no call');
-  run.account(noteLook(run.ticket.progress, []));
+  run.account(trackQueryResults(run.ticket.progress, []));
 }
 
 /** The trail holds one line for each; head and tail stand in the ticket's list of evidence, the body in the store. */
@@ -45,10 +45,10 @@ function sameAsBefore(run: TicketRun, calls: readonly Call[]): boolean {
   return calls.every((call) => before.has(callBytes(call)));
 }
 
-async function lookOnce(run: TicketRun, call: Call): Promise<Evidence | null> {
+async function runQuery(run: TicketRun, call: Call): Promise<Evidence | null> {
   const id = run.allot();
   const found = await orFailure(
-    looking.look.executeWithOptions({ summary: `${id}: ${inCode(describeCall(call))}` }, [
+    queryActivities.look.executeWithOptions({ summary: `${id}: ${inCode(describeCall(call))}` }, [
       { ticket: run.ticket.id, id, call },
     ]),
   );

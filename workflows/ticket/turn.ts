@@ -12,10 +12,10 @@ import { limitsLeft, turnLimit } from '../../src/domain/ticket/limits.js';
 import { markHandled } from '../../src/domain/ticket/reopening.js';
 import { expectedCause } from '../../src/domain/ticket/ticket.js';
 import type { StateObservation } from '../activity-contract.js';
-import { bookkeepingActivities, looking, orFailure, thinking } from '../activity-options.js';
+import { bookkeepingActivities, queryActivities, orFailure, thinking } from '../activity-options.js';
 import { conclude, type Seen } from './conclude.js';
 import { escalate } from './escalate.js';
-import { lookAt } from './look.js';
+import { runQueries } from './look.js';
 import type { Inbox } from './messages.js';
 import { draftProposal } from './propose.js';
 import type { TicketRun } from './run.js';
@@ -38,7 +38,7 @@ export async function turn(run: TicketRun, inbox: Inbox): Promise<void> {
   run.happen({ type: 'turn', turn: number, run: seenBy });
   const picture = await observeState(run, { number, openedBy: seenBy });
   if (typeof picture === 'string') return escalate(run, `the cluster state could not be read: ${picture}`);
-  if (patched('first-looks')) await lookFirst(run, picture.firstLooks ?? []);
+  if (patched('first-looks')) await runInitialQueries(run, picture.firstLooks ?? []);
   const seen: Seen = { picture, others };
   // What the reasoner is about to read must not withdraw what it then proposes.
   if (patched('hint-read-by-the-turn')) inbox.hinted = false;
@@ -66,7 +66,7 @@ async function observeState(
   const id = run.allot();
   const expects = expectedCause(run.ticket);
   const seen = await orFailure(
-    looking.lookAtPicture.executeWithOptions({ summary: `turn ${number}: read the cluster state (${id})` }, [
+    queryActivities.lookAtPicture.executeWithOptions({ summary: `turn ${number}: read the cluster state (${id})` }, [
       { ticket: run.ticket.id, id, about: targetsOf(run.ticket), ...(expects !== null && { expects }) },
     ]),
   );
@@ -82,14 +82,14 @@ async function observeState(
 }
 
 /** Asked before anybody has to think of it; an answer from before the last act or reopening is none any more. */
-async function lookFirst(run: TicketRun, calls: readonly Call[]): Promise<void> {
+async function runInitialQueries(run: TicketRun, calls: readonly Call[]): Promise<void> {
   const { evidence, lastActAt, symptomLog } = run.ticket;
   const changes = [lastActAt, symptomLog?.reopenedAt].filter((at) => typeof at === 'string');
   const fresh = evidence.filter(({ at }) => changes.every((changedAt) => between(changedAt, at) > 0));
   const asked = new Set(fresh.flatMap(({ call }) => (call ? [callBytes(call)] : [])));
   const unasked = calls.filter((call) => !asked.has(callBytes(call)));
   if (unasked.length > 0 && limitsLeft(run.ticket.limits, run.ticket.spent).looks > 0)
-    await lookAt(run, unasked, 'what is asked first about this');
+    await runQueries(run, unasked, 'what is asked first about this');
 }
 
 async function think(run: TicketRun, number: number, seen: Seen): Promise<ReasonerResult | string> {
@@ -183,7 +183,7 @@ async function carryOut(
 ): Promise<void> {
   switch (step.kind) {
     case 'look':
-      return lookAt(run, step.calls, step.why);
+      return runQueries(run, step.calls, step.why);
     case 'wait':
       return waitAndSee(run, inbox, step);
     case 'propose':

@@ -2,7 +2,7 @@ import { patched } from '@temporalio/workflow';
 import { inMarkdown } from '../../src/domain/text/markdown.js';
 import type { Applied } from '../../src/domain/ticket/ticket.js';
 import { inverseOf, markUndone, plansInEffect, remainderOf, whyUndoing } from '../../src/domain/ticket/undo.js';
-import { looking, orFailure } from '../activity-options.js';
+import { queryActivities, orFailure } from '../activity-options.js';
 import { escalate } from './escalate.js';
 import { release } from './remediate.js';
 import type { TicketRun, StopRequest } from './run.js';
@@ -44,7 +44,7 @@ async function takeBack(run: TicketRun, applied: Applied): Promise<string | null
   if (!ran || !permit || !patched('undo-runs-inverses')) return `${describe}: an older version ran it`;
   const due = { step: inverseOf(applied, inverse), number: ran.step, undoes: ran.at };
   const found = await orFailure(
-    looking.settle.executeWithOptions({ summary: `is it still in effect: ${inMarkdown(describe)}` }, [
+    queryActivities.settle.executeWithOptions({ summary: `is it still in effect: ${inMarkdown(describe)}` }, [
       { ticket: run.ticket.id, ...run.place, proposal: ran.proposal, step: ran.step, try: 'undo', plan: due.step },
     ]),
   );

@@ -4,7 +4,7 @@ import { causeName } from '../../src/domain/diagnosis/cause.js';
 import { between } from '../../src/domain/ids.js';
 import { targetsOf } from '../../src/domain/ticket/concern.js';
 import { evaluateVerification, newlyBroken, type ProofSample, type ProofState } from '../../src/domain/ticket/proof.js';
-import { looking } from '../activity-options.js';
+import { queryActivities } from '../activity-options.js';
 import { escalate } from './escalate.js';
 import { createSymptomNotifier } from './new-symptoms.js';
 import { proofClock } from './proof-clock.js';
@@ -43,7 +43,7 @@ function takeSample(run: TicketRun, number: number): Promise<ProofSample> {
   const cause = causeUnderProof(run);
   const { id, lastActAt, openedAt, brokenBefore } = run.ticket;
   const concern = { targets: [...new Set([...targetsOf(run.ticket), cause.target])], before: brokenBefore };
-  return looking.sample.executeWithOptions({ summary: `proof sample ${number}` }, [
+  return queryActivities.sample.executeWithOptions({ summary: `proof sample ${number}` }, [
     { ticket: id, ...run.place, cause, since: lastActAt ?? openedAt, concern },
   ]);
 }

@@ -1,4 +1,4 @@
-import { createLook } from '../../../activities/look.js';
+import { createQueryActivities } from '../../../activities/look.js';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import { type EvidenceId, subjectOf, type TicketId } from '../../../src/domain/ids.js';
@@ -67,7 +67,7 @@ async function replaceClusterState(
   const { id } = input as { id: EvidenceId };
   try {
     const room = await openRecordedContext({ picture: body, times, service });
-    const { lookAtPicture } = createLook({
+    const { lookAtPicture } = createQueryActivities({
       rooms: new Map([[subjectOf(ticket), room]]),
       evidence,
       secrets,

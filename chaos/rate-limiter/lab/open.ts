@@ -8,7 +8,7 @@ import type { LimiterState } from '../../../subjects/rate-limiter/picture.js';
 import { WATCH } from '../../../subjects/rate-limiter/profiles.js';
 import { RATE_LIMITER } from '../../../subjects/rate-limiter/subject.js';
 import { createRedisObserver } from '../../../subjects/redis/observe/eyes.js';
-import { lookAtHost } from '../../../subjects/shared/processes/look-at-lab.js';
+import { observeLabHost } from '../../../subjects/shared/processes/look-at-lab.js';
 
 /** Opens the lab in a folder as a subject. Its clients act as the probe, because they know the agreed limits. */
 export function openLab(dir: string, { profile, now }: Pick<OpenDeps, 'profile' | 'now'>): OpenSubject<LimiterState> {
@@ -20,7 +20,7 @@ export function openLab(dir: string, { profile, now }: Pick<OpenDeps, 'profile' 
   const servers = [...ofRole(nodes, 'redis'), ...ofRole(nodes, 'sentinel')];
   const nameOf = (address: string) => servers.find((node) => node.address === address)?.name ?? address;
   const list = () => lab.ps({ timeoutMs: WATCH[profile].sampleMs });
-  const askHosts = () => lookAtHost({ nodes: list, source: `${host} labd`, clock: now });
+  const askHosts = () => observeLabHost({ nodes: list, source: `${host} labd`, clock: now });
   const addresses = servers.map(({ address }) => address);
   const path = [join(dir, 'bin'), '/usr/bin', '/bin'].join(delimiter);
   return {

@@ -4,7 +4,7 @@ import { createStoreClient } from '../../../lab/store/client.js';
 import { regionKey } from '../../../lab/store/layout.js';
 import { createLocalHost } from '../../../src/host/local.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
-import { lookAtHost } from '../../../subjects/shared/processes/look-at-lab.js';
+import { observeLabHost } from '../../../subjects/shared/processes/look-at-lab.js';
 import { endpointsOf, nodeAt, type TikvInventory } from '../../../subjects/tikv/inventory.js';
 import { createTikvObserver } from '../../../subjects/tikv/observe/eyes.js';
 import { startServiceProbe } from '../../../subjects/tikv/observe/probe.js';
@@ -40,7 +40,7 @@ export function openLab(
     storeAt: (address) => stores.find((store) => store.address === address)?.name ?? null,
   });
   const nodes = () => lab.ps({ timeoutMs: profile.watch.sampleMs });
-  const askHosts = () => lookAtHost({ nodes, source: `${host} labd`, clock: now });
+  const askHosts = () => observeLabHost({ nodes, source: `${host} labd`, clock: now });
   const eyes = createTikvObserver({ inventory, profile, askHosts, probe, clock: now, isBeside: true, isAsked });
   return {
     subject: TIKV,

@@ -10,7 +10,7 @@ import { addressIn } from '../../../chaos/tikv/connects.js';
 import { snapshotOf } from '../../../chaos/tikv/snapshot.js';
 import { createLocalHost } from '../../../src/host/local.js';
 import { createSshHost } from '../../../src/host/ssh.js';
-import { lookAtHostStates } from '../../../subjects/shared/host-diagnostics/look.js';
+import { observeHostStates } from '../../../subjects/shared/host-diagnostics/look.js';
 import { listConnections } from '../../../subjects/tikv/observe/connections.js';
 import { ordinaryFirewalls } from '../../../tests/support/firewalls.js';
 import { until } from '../../../tests/support/until.js';
@@ -134,7 +134,7 @@ describeMachines('a cluster on machines', () => {
       programs: ['tikv-server'],
     };
     const findings = async () => {
-      const states = await lookAtHostStates({ ...options, refused: new Set(), clock: Date.now, timeoutMs: 30_000 });
+      const states = await observeHostStates({ ...options, refused: new Set(), clock: Date.now, timeoutMs: 30_000 });
       expect(names.map((name) => states[name].value.traffic.rulesGap)).toEqual([null, null, null, null]);
       return names.flatMap((name) => states[name].value.traffic.rules.map((rule) => [name, rule.status, rule.name]));
     };

@@ -14,7 +14,7 @@ export interface Agent {
   readonly triggers?: readonly Trigger[];
   /** The subject's actions that the agent may propose. */
   readonly actions: readonly string[];
-  readonly looks: AllowedLooks;
+  readonly looks: AllowedQueries;
   readonly limits: Limits;
   /** The agent's procedure, in Markdown. */
   readonly runbook: string;
@@ -23,7 +23,7 @@ export interface Agent {
 /**
  * The inventory APIs that an agent may query, and the host programs that it may run in addition to the subject's own.
  */
-export interface AllowedLooks {
+export interface AllowedQueries {
   readonly apis: readonly string[];
   readonly programs: readonly string[];
 }

@@ -69,7 +69,7 @@ function aTest(draft: ProposalDraft, hypothesis: Hypothesis | null, evidence: re
   if (!test) return [`the proposal names no query that could have refuted ${name}`];
   const look = evidence.find(({ id }) => id === test.evidence);
   if (!look) return [`the named test ${test.evidence} does not exist`];
-  if (!isAnsweredLook(look))
+  if (!isCompletedQuery(look))
     return [`the named test ${look.id} is ${look.call ? 'a query without an answer' : 'a cluster state'}`];
   return [
     ...(!hypothesis || citesOf(hypothesis).includes(look.id)
@@ -109,7 +109,7 @@ export interface UpstreamQuestion extends Omit<Foundation, 'causes'> {
  * Correlated symptoms often suggest adding capacity when the real cause is a dead or partitioned member.
  */
 export function upstreamMissing({ upstream, cause, board, evidence }: UpstreamQuestion): string[] {
-  const looks = new Set(evidence.filter(isAnsweredLook).map(({ id }) => id));
+  const looks = new Set(evidence.filter(isCompletedQuery).map(({ id }) => id));
   return upstream
     .filter((name) => name !== cause.class)
     .flatMap((name) => {
@@ -128,7 +128,7 @@ function unrefuted(h: Hypothesis, looks: ReadonlySet<EvidenceId>): string[] {
     : [`${causeName(h.cause)}: ${h.id} is refuted by no answered query`];
 }
 
-const isAnsweredLook = ({ call, exit }: Evidence): boolean => call !== null && exit !== null;
+const isCompletedQuery = ({ call, exit }: Evidence): boolean => call !== null && exit !== null;
 
 const citesOf = (h: Hypothesis): readonly EvidenceId[] => [...h.for, ...h.against];
 

@@ -83,4 +83,4 @@ export interface TokenCounts {
 export const MAX_WAIT_MS = 10 * 60_000;
 
 /** Maximum number of calls in one query step. */
-export const MAX_CALLS_PER_LOOK = 8;
+export const MAX_CALLS_PER_QUERY = 8;

@@ -66,7 +66,7 @@ export function noteWorld(progress: Progress, { broken, unknown }: World): Progr
  * Records the results of one query step. `found` is `null` if a call could not be made. Any new call or new result
  * counts as progress.
  */
-export function noteLook(
+export function trackQueryResults(
   progress: Progress,
   looks: readonly { readonly call: Call; readonly found: Evidence | null }[],
 ): Progress {

@@ -1,6 +1,6 @@
 import type { ContentBlock, ContentBlockParam, Message } from '@anthropic-ai/sdk/resources/messages';
 import type { HypothesisUpdate } from '../../domain/diagnosis/hypothesis.js';
-import { MAX_CALLS_PER_LOOK, type NextStep } from '../../domain/diagnosis/next-step.js';
+import { MAX_CALLS_PER_QUERY, type NextStep } from '../../domain/diagnosis/next-step.js';
 import type { EvidenceRead, Toolbox } from './tools.js';
 
 /** The interpretation of one model response. `updates` contains any hypothesis updates that came with it. */
@@ -42,7 +42,7 @@ export function readAnswer(message: Message, toolbox: Toolbox): Reading {
   const wrong = asked.flatMap((one) =>
     one.asked.kind === 'wrong' ? [{ id: one.use.id, words: one.asked.words }] : [],
   );
-  const steps = asOneLook(asked.flatMap((one) => (one.asked.kind === 'next' ? [one.asked.step] : [])));
+  const steps = mergeQuerySteps(asked.flatMap((one) => (one.asked.kind === 'next' ? [one.asked.step] : [])));
   const tooMany = steps.length > 1 ? `${steps.length} next steps in one answer: give exactly one` : null;
   if (wrong.length > 0) return invalid(uses, { wrong, also: tooMany });
 
@@ -61,10 +61,10 @@ export function readAnswer(message: Message, toolbox: Toolbox): Reading {
 }
 
 /** Merges several `look` steps into one if they fit, because models often call tools in parallel. */
-function asOneLook(steps: readonly NextStep[]): readonly NextStep[] {
+function mergeQuerySteps(steps: readonly NextStep[]): readonly NextStep[] {
   const looks = steps.filter((step) => step.kind === 'look');
   const calls = looks.flatMap((look) => look.calls);
-  if (looks.length < 2 || looks.length < steps.length || calls.length > MAX_CALLS_PER_LOOK) return steps;
+  if (looks.length < 2 || looks.length < steps.length || calls.length > MAX_CALLS_PER_QUERY) return steps;
   return [{ kind: 'look', why: looks.map(({ why }) => why).join('; '), calls }];
 }
 

@@ -4,7 +4,7 @@ import * as z from 'zod';
 import { MOST_PATCH_CHARACTERS } from '../../domain/approval/patch.js';
 import type { StepDraft } from '../../domain/approval/proposal.js';
 import type { HypothesisUpdate } from '../../domain/diagnosis/hypothesis.js';
-import { MAX_CALLS_PER_LOOK, MAX_WAIT_MS, type NextStep } from '../../domain/diagnosis/next-step.js';
+import { MAX_CALLS_PER_QUERY, MAX_WAIT_MS, type NextStep } from '../../domain/diagnosis/next-step.js';
 import { asSent, type Call } from '../../domain/diagnosis/query.js';
 import { type EvidenceId, parseTicketId, type TicketId } from '../../domain/ids.js';
 import { SOURCE_HOST } from '../../policy/readers/git.js';
@@ -181,13 +181,13 @@ function specsOf(catalogue: Catalogue) {
       asked: (read) => ({ kind: 'read', read }),
     }),
     look: spec({
-      description: `Asks up to ${MAX_CALLS_PER_LOOK} read-only things side by side.`,
+      description: `Asks up to ${MAX_CALLS_PER_QUERY} read-only things side by side.`,
       schema: z.strictObject({
         why: Line,
         calls: z
           .array(z.discriminatedUnion('kind', [Shell, Http]))
           .min(1)
-          .max(MAX_CALLS_PER_LOOK),
+          .max(MAX_CALLS_PER_QUERY),
       }),
       asked: ({ why, calls }) => next({ kind: 'look', why, calls: calls.map(callOf) }),
     }),

@@ -5,7 +5,7 @@ import { isWhole } from '../../domain/monitor/violation.js';
 import type { HealthCheck } from '../../subject/protocol.js';
 import type { Board } from './board.js';
 import { hasActed } from './has-acted.js';
-import { lookAgain } from './looks.js';
+import { requeryCandidate } from './looks.js';
 
 export interface Calm<P> {
   readonly digest: ReasonerInput;
@@ -47,7 +47,7 @@ export function waitForClear<P>({ digest, checks, picture, board }: Calm<P> & { 
   const why = isBroken
     ? 'some of it holds again: does the rest follow?'
     : 'nothing is violated in the fresh cluster state: does it stay so?';
-  return first ? lookAgain(digest, first.suspect, why) : null;
+  return first ? requeryCandidate(digest, first.suspect, why) : null;
 }
 
 /** Last turn in which Medic waits for receding symptoms, so that a flapping symptom cannot prevent escalation. */

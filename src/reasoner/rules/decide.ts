@@ -6,7 +6,7 @@ import { callBytes } from '../../domain/diagnosis/query.js';
 import { between, type EvidenceId, type Target } from '../../domain/ids.js';
 import type { RepairPlan, Ending, Playbook } from '../../subject/protocol.js';
 import type { Board, ScoredCause } from './board.js';
-import { hasTurnsToSpare, lookAgain } from './looks.js';
+import { hasTurnsToSpare, requeryCandidate } from './looks.js';
 
 export interface Decision<P> {
   readonly digest: ReasonerInput;
@@ -59,7 +59,7 @@ function askWhatWasMissing<P>(digest: ReasonerInput, board: Board<P>): NextStep 
   const { end, note } = digest.proposals.at(-1) ?? {};
   const doubt = board.find((one) => one.assessment.status === 'open' && note?.includes(nameOf(one)));
   if (end !== 'returned' || !doubt || isFresh(digest, doubt)) return null;
-  return lookAgain(digest, doubt.suspect, `a plan came back for it: ${doubt.suspect.claim}`);
+  return requeryCandidate(digest, doubt.suspect, `a plan came back for it: ${doubt.suspect.claim}`);
 }
 
 /** Checks whether a candidate's queries ran in the previous turn. */
@@ -137,7 +137,7 @@ function conclude<P>({ digest, leading, ending }: Concluding<P>): NextStep {
     return escalate(`${nameOf(leading)}: its end was not accepted: ${digest.refusals.at(-1) ?? ''}`);
   if (conclusion === 'expected' && !isSeen) {
     const words = `${assessment.because}, which the cluster state does not show`;
-    return lookAgain(digest, suspect, words) ?? escalate(`${nameOf(leading)}: ${words}`);
+    return requeryCandidate(digest, suspect, words) ?? escalate(`${nameOf(leading)}: ${words}`);
   }
   return {
     kind: 'conclude',

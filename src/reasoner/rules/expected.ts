@@ -2,7 +2,7 @@ import type { Violation } from '../../domain/monitor/violation.js';
 import type { Subject, CandidateCause } from '../../subject/protocol.js';
 import type { Board } from './board.js';
 import { TELLS_APART } from './decide.js';
-import { looksOf } from './looks.js';
+import { listCandidateQueries } from './looks.js';
 import { ruleThatMatches } from './matching.js';
 
 /** The parts of a subject that show whether a repair moves capacity. */
@@ -36,7 +36,7 @@ export function expectedFirst<P>(
  * Returns the hypotheses to investigate now. It focuses on the expected cause while that remains possible and nothing
  * else is as likely. Otherwise it returns all of them, as if there were no past incidents.
  */
-export function lookedInto<P>(board: Board<P>, expects: string | undefined, cures: RepairCatalogue): Board<P> {
+export function selectHypothesesToQuery<P>(board: Board<P>, expects: string | undefined, cures: RepairCatalogue): Board<P> {
   if (expects === undefined) return board;
   const first = expectedFirst(
     board.map(({ suspect }) => suspect),
@@ -58,7 +58,7 @@ const isSupported = <P>({ assessment }: Board<P>[number]): boolean => assessment
  * Returns the queries to run before the first reasoning turn, when past incidents with these violations suggest a
  * cause.
  */
-export function expectedLooks<P>(
+export function listExpectedCauseQueries<P>(
   subject: Pick<Subject<P>, 'rules'> & RepairCatalogue,
   {
     violations,
@@ -69,5 +69,5 @@ export function expectedLooks<P>(
   const followed = ruleThatMatches(subject.rules, violations);
   if (!followed) return null;
   const first = expectedFirst(followed.rule.suspects(followed.target, picture), expects, subject);
-  return first && looksOf(first);
+  return first && listCandidateQueries(first);
 }

@@ -1,6 +1,6 @@
 import type { ReasonerInput } from '../../domain/diagnosis/digest.js';
 import { isNotAvailable } from '../../domain/diagnosis/evidence.js';
-import { MAX_CALLS_PER_LOOK, type NextStep } from '../../domain/diagnosis/next-step.js';
+import { MAX_CALLS_PER_QUERY, type NextStep } from '../../domain/diagnosis/next-step.js';
 import { type Call, callBytes } from '../../domain/diagnosis/query.js';
 import type { CandidateCause } from '../../subject/protocol.js';
 import type { Board } from './board.js';
@@ -8,7 +8,7 @@ import { asked } from './facts.js';
 import { hasActed } from './has-acted.js';
 
 /** Returns the queries of all candidate causes, without duplicates. */
-export function looksOf<P>(suspects: readonly CandidateCause<P>[]): readonly Call[] {
+export function listCandidateQueries<P>(suspects: readonly CandidateCause<P>[]): readonly Call[] {
   return [...new Map(suspects.flatMap(({ looks }) => looks).map((call) => [callBytes(call), call])).values()];
 }
 
@@ -20,42 +20,42 @@ const TURNS_IN_RESERVE = 3;
 export const hasTurnsToSpare = ({ left }: ReasonerInput): boolean => left.turns > TURNS_IN_RESERVE;
 
 /** Returns the queries to run now or a wait, or `null` if there is nothing more to observe. */
-export function nextLooks<P>({ digest, board }: { digest: ReasonerInput; board: Board<P> }): NextStep | null {
-  const calls = looksOf(board.map(({ suspect }) => suspect));
+export function planNextQueries<P>({ digest, board }: { digest: ReasonerInput; board: Board<P> }): NextStep | null {
+  const calls = listCandidateQueries(board.map(({ suspect }) => suspect));
   const missing = calls.filter((call) => isMissing(digest, call));
-  if (missing.length > 0) return look(missing, `to tell apart: ${claims(board)}`);
+  if (missing.length > 0) return buildQueryStep(missing, `to tell apart: ${claims(board)}`);
   if (!hasTurnsToSpare(digest)) return null;
   return waitingForReturn(board) ?? waitingForFacts(digest, calls) ?? waitingForTime(board);
 }
 
 /** Number of times that an intermittent cause is checked within its expected recurrence time. */
-const LOOKS_PER_RETURN = 4;
+const CHECKS_PER_RECURRENCE = 4;
 
 /** Waits for an intermittent symptom to return. No query is needed, because each turn gets a fresh cluster state. */
 function waitingForReturn<P>(board: Board<P>): NextStep | null {
   if (hasStanding(board)) return null;
   for (const { assessment } of board)
     if (assessment.status === 'open' && assessment.returnsWithinMs !== undefined)
-      return { kind: 'wait', why: assessment.because, forMs: assessment.returnsWithinMs / LOOKS_PER_RETURN };
+      return { kind: 'wait', why: assessment.because, forMs: assessment.returnsWithinMs / CHECKS_PER_RECURRENCE };
   return null;
 }
 
 /** Reruns the queries if nothing is violated any more but some checks are still unknown. */
 function waitingForFacts(digest: ReasonerInput, calls: readonly Call[]): NextStep | null {
   if (digest.violations.length > 0 || hasActed(digest) || calls.length === 0) return null;
-  return look(calls, 'nothing is violated in the cluster state, but not everything could be judged');
+  return buildQueryStep(calls, 'nothing is violated in the cluster state, but not everything could be judged');
 }
 
 /** Reruns one candidate's queries. Returns `null` if the remaining turns are reserved for finishing the ticket. */
-export function lookAgain<P>(digest: ReasonerInput, suspect: CandidateCause<P>, why: string): NextStep | null {
-  return hasTurnsToSpare(digest) && suspect.looks.length > 0 ? look(suspect.looks, why) : null;
+export function requeryCandidate<P>(digest: ReasonerInput, suspect: CandidateCause<P>, why: string): NextStep | null {
+  return hasTurnsToSpare(digest) && suspect.looks.length > 0 ? buildQueryStep(suspect.looks, why) : null;
 }
 
 function waitingForTime<P>(board: Board<P>): NextStep | null {
   const early = board.filter(({ assessment }) => assessment.tooEarly);
   if (early.length === 0 || hasStanding(board)) return null;
   const why = early.map(({ assessment }) => assessment.because).join('; ');
-  return look(looksOf(early.map(({ suspect }) => suspect)), `too early to tell: ${why}`);
+  return buildQueryStep(listCandidateQueries(early.map(({ suspect }) => suspect)), `too early to tell: ${why}`);
 }
 
 function isMissing(digest: ReasonerInput, call: Call): boolean {
@@ -69,6 +69,6 @@ const hasStanding = <P>(board: Board<P>): boolean => board.some(({ assessment })
 
 const claims = <P>(board: Board<P>): string => board.map(({ suspect }) => suspect.claim).join(' | ');
 
-function look(calls: readonly Call[], why: string): NextStep {
-  return { kind: 'look', why, calls: calls.slice(0, MAX_CALLS_PER_LOOK) };
+function buildQueryStep(calls: readonly Call[], why: string): NextStep {
+  return { kind: 'look', why, calls: calls.slice(0, MAX_CALLS_PER_QUERY) };
 }

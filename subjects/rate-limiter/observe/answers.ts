@@ -30,7 +30,7 @@ export interface Asking {
 }
 
 /** Returns a node's self-reported status, or the reason it is not responding. */
-export async function lookAtNode(asking: Asking): Promise<Reading<NodeStatus | Silence>> {
+export async function observeNode(asking: Asking): Promise<Reading<NodeStatus | Silence>> {
   const sentAt = asking.clock();
   const seen = { at: new Date(sentAt).toISOString() as Instant, source: asking.name };
   const answer = await ask(asking, '/status');
@@ -45,7 +45,7 @@ export async function lookAtNode(asking: Asking): Promise<Reading<NodeStatus | S
 const clockOffsetMs = (nodeTime: number, sentAt: number, receivedAt: number): number =>
   Math.round(nodeTime - Math.min(Math.max(nodeTime, sentAt), receivedAt));
 
-export async function lookAtClients(asking: Asking): Promise<Reading<Clients>> {
+export async function observeClients(asking: Asking): Promise<Reading<Clients>> {
   const seen = { at: new Date(asking.clock()).toISOString() as Instant, source: asking.name };
   const answer = await ask(asking, '/');
   if (typeof answer === 'string') return gap(`the clients do not answer (${answer})`, seen);

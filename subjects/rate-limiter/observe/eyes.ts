@@ -7,7 +7,7 @@ import type { RedisState } from '../../redis/picture.js';
 import type { StatusOf } from '../../shared/processes/look.js';
 import type { LimiterState } from '../picture.js';
 import { WATCH } from '../profiles.js';
-import { type Asking, lookAtClients, lookAtNode } from './answers.js';
+import { type Asking, observeClients, observeNode } from './answers.js';
 
 export interface LimiterObserverOptions {
   readonly nodes: readonly { readonly name: Target; readonly address: string; readonly isSpare: boolean }[];
@@ -31,8 +31,8 @@ export function createLimiterObserver(options: LimiterObserverOptions): SubjectO
       const at = instant(clock());
       const [statusOf, looks, served, picture] = await Promise.all([
         askHosts(),
-        Promise.all(nodes.map((node) => lookAtNode(asking(node, signal)))),
-        lookAtClients(asking(clients, signal)),
+        Promise.all(nodes.map((node) => observeNode(asking(node, signal)))),
+        observeClients(asking(clients, signal)),
         redis.observe(tier, signal),
       ]);
       const seen = nodes.map((node, index) => ({

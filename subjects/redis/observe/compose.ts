@@ -3,7 +3,7 @@ import type { Instant, Target } from '../../../src/domain/ids.js';
 import { gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { StatusOf } from '../../shared/processes/look.js';
 import type { Reach, RedisState, Sentinel, Server } from '../picture.js';
-import type { NodeLook } from './node.js';
+import type { NodeObservation } from './node.js';
 import type { Copy } from './sets.js';
 
 /** The name, address and kind of a server or Sentinel. */
@@ -22,7 +22,7 @@ export interface Found {
   readonly followedBy: (address: string) => string | null;
 }
 
-type FoundNode = Omit<NodeLook, 'kind'> &
+type FoundNode = Omit<NodeObservation, 'kind'> &
   Named & {
     /** True if the node is known only from other nodes, and none of them reports it as down. */
     readonly isStranger: boolean;
@@ -37,13 +37,13 @@ export interface Naming {
  * Merges the observations into distinct nodes. A server may have several addresses, such as a virtual address that
  * follows the primary. It is identified by the address that other nodes report, because that one stays with it.
  */
-export function nodesIn(looks: readonly NodeLook[], { given, nameOf }: Naming): Found {
+export function nodesIn(looks: readonly NodeObservation[], { given, nameOf }: Naming): Found {
   const mentions = looks.flatMap(({ names }) => names);
   const named = new Set(mentions.map(({ address }) => address));
   const followed = new Map(mentions.flatMap(({ address, follows }) => (follows ? [[address, follows]] : [])));
   const down = new Set(mentions.flatMap(({ address, isDown }) => (isDown ? [address] : [])));
-  const idOf = ({ info, before, address }: NodeLook) => (info.known ? info.value : before)?.runId || address;
-  const first = new Map<string, NodeLook>();
+  const idOf = ({ info, before, address }: NodeObservation) => (info.known ? info.value : before)?.runId || address;
+  const first = new Map<string, NodeObservation>();
   for (const look of [...looks].sort((a, b) => Number(named.has(b.address)) - Number(named.has(a.address))))
     if (!first.has(idOf(look))) first.set(idOf(look), look);
   const names = new Map(looks.map((look) => [look.address, nameOf((first.get(idOf(look)) ?? look).address)]));

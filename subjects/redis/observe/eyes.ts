@@ -9,7 +9,7 @@ import { PROFILES } from '../profiles.js';
 import { compose, copiesIn, type Named, nodesIn } from './compose.js';
 import { connectionTo, type RedisAccess } from './connection.js';
 import { createCommandClient } from './door.js';
-import { type Kept, type NodeLook, watchNode } from './node.js';
+import { type Kept, type NodeObservation, watchNode } from './node.js';
 import { createRoster } from './roster.js';
 import { createSets } from './sets.js';
 
@@ -80,7 +80,7 @@ export function createRedisObserver(options: RedisObserverOptions): SubjectObser
 }
 
 /** Saves node data when it changes. Counters change on every observation, so they do not trigger a write. */
-function createMemory(keep: RedisObserverOptions['keep']): (looks: readonly NodeLook[]) => Promise<void> {
+function createMemory(keep: RedisObserverOptions['keep']): (looks: readonly NodeObservation[]) => Promise<void> {
   let written = '';
   return async (looks) => {
     const kept = looks.flatMap(({ address, kind, before, settings }) =>

@@ -10,7 +10,7 @@ import { isDown, type Mention, mentionsIn, type WatchedAt, watchedIn } from './s
 import { watchSettings } from './settings-watch.js';
 
 /** The current and remembered data for one address. */
-export interface NodeLook {
+export interface NodeObservation {
   readonly address: string;
   /** `null` if the node has never reported its kind. */
   readonly kind: 'server' | 'sentinel' | null;
@@ -33,14 +33,14 @@ export interface NodeLook {
 /** Node data that persists across Medic restarts. */
 export interface Kept {
   readonly address: string;
-  readonly kind: NodeLook['kind'];
+  readonly kind: NodeObservation['kind'];
   readonly before: ServerInfo | null;
   readonly settings: Settings | null;
 }
 
 export interface Node {
   readonly connection: Connection;
-  look(tier: Tier, signal?: AbortSignal): Promise<NodeLook>;
+  look(tier: Tier, signal?: AbortSignal): Promise<NodeObservation>;
 }
 
 export interface NodeOptions {

@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { Tier } from '../../../src/subject/protocol.js';
-import type { Kept, Node, NodeLook } from './node.js';
+import type { Kept, Node, NodeObservation } from './node.js';
 
 export interface RosterOptions {
   /** Addresses from medic.yaml, which are never forgotten. */
@@ -14,7 +14,7 @@ export interface RosterOptions {
 /** The known nodes, which are the configured addresses and every node that they report. */
 export interface Roster {
   /** Queries all known nodes, and then any nodes that are newly discovered. */
-  look(tier: Tier, signal?: AbortSignal): Promise<readonly NodeLook[]>;
+  look(tier: Tier, signal?: AbortSignal): Promise<readonly NodeObservation[]>;
   node(address: string): Node | undefined;
   close(): void;
 }
@@ -34,7 +34,7 @@ export function createRoster({ given, kept, watch, clock }: RosterOptions): Rost
   };
   for (const address of [...given, ...kept.map((one) => one.address)]) meet(address);
 
-  function forget(looks: readonly NodeLook[]): void {
+  function forget(looks: readonly NodeObservation[]): void {
     const named = new Set([...given, ...looks.flatMap(({ names }) => names.map((one) => one.address))]);
     for (const { address, reach } of looks) {
       if (named.has(address) || reach.kind !== 'silent') continue;
@@ -47,7 +47,7 @@ export function createRoster({ given, kept, watch, clock }: RosterOptions): Rost
   return {
     node: (address) => nodes.get(address),
     async look(tier, signal) {
-      const looks = new Map<string, NodeLook>();
+      const looks = new Map<string, NodeObservation>();
       for (let round = 0; round < ROUNDS; round += 1) {
         const due = [...nodes].filter(([address]) => !looks.has(address));
         if (due.length === 0) break;

@@ -7,7 +7,7 @@ import { returnOf } from '../picture/persistence.js';
 import type { RedisState, Server } from '../picture.js';
 import { PROFILES } from '../profiles.js';
 import type { RedisSettings } from '../settings.js';
-import { lookAt, sizeWords } from './look-at.js';
+import { observeRedisOnce, sizeWords } from './look-at.js';
 import { rightsFinding } from './rights.js';
 import { sentinelsFinding } from './unknown-sentinels.js';
 
@@ -22,7 +22,7 @@ export async function examine(settings: RedisSettings, deps: MeetDeps): Promise<
   const { name, redis } = settings;
   const access = await readAccess(redis, deps.env).catch((error: unknown) => wordsOf(error));
   if (typeof access === 'string') return [fix(`${name} access`, access)];
-  const met = await lookAt(settings, deps);
+  const met = await observeRedisOnce(settings, deps);
   if (!met.known) return [unreachable(`${name} servers`, met.reason)];
   const picture = met.value;
   return [

@@ -14,7 +14,7 @@ import type { RedisSettings } from '../settings.js';
  *
  * @throws `MEDIC_SECRET_MISSING` or `MEDIC_TLS_UNUSABLE`.
  */
-export async function lookAt(
+export async function observeRedisOnce(
   { redis, hosts }: Pick<RedisSettings, 'redis' | 'hosts'>,
   { env, now }: MeetDeps,
 ): Promise<Reading<RedisState>> {

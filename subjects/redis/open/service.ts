@@ -1,7 +1,7 @@
 import { renewed } from '../../../src/config/renewed.js';
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
-import { lookAtProcesses } from '../../shared/processes/look.js';
+import { observeProcesses } from '../../shared/processes/look.js';
 import { fleetRedis } from '../fleet.js';
 import { createRedisObserver } from '../observe/eyes.js';
 import type { RedisState } from '../picture.js';
@@ -31,7 +31,7 @@ export async function openRedis(settings: RedisSettings, deps: OpenDeps): Promis
     keep: memory.write,
     unitsOf: (nodes) => unitsOf(nodes, known),
     askHosts: (nodes, tier, signal) =>
-      lookAtProcesses({
+      observeProcesses({
         manager: servicesManager(() => (tier === 'placement' ? unitsOf(nodes, known) : [])),
         ...{ hosts, clock: now, timeoutMs: LOGIN_MS, signal },
         otherwise: tier === 'placement' || hosts.size === 0 ? hostless : ONLY_FOR_TICKETS,

@@ -12,7 +12,7 @@ import { askForStrays, askHostState, askNft, fullVolume, type HostState, hostSta
 import type { Connection, Member, NetworkReading } from './traffic.js';
 import { straysIn } from './volume.js';
 
-export interface StateLook {
+export interface HostStateQuery {
   readonly services: readonly Service[];
   /** The programs that the services run, as `ps` names them. */
   readonly programs: readonly string[];
@@ -41,7 +41,7 @@ interface HostReading {
 }
 
 /** Reads the state of each host, all at the same time, and measures traffic between members. Returns the states by host name. */
-export async function lookAtHostStates(look: StateLook): Promise<Readonly<Record<string, Reading<HostState>>>> {
+export async function observeHostStates(look: HostStateQuery): Promise<Readonly<Record<string, Reading<HostState>>>> {
   const services = new Map(look.services.map((service) => [service.host, service]));
   const read = await Promise.all(
     [...services].map(async ([host, service]) => [host, await readHost(look, service)] as const),
@@ -67,7 +67,7 @@ export async function lookAtHostStates(look: StateLook): Promise<Readonly<Record
   );
 }
 
-async function readHost(look: StateLook, service: Service): Promise<Reading<HostReading>> {
+async function readHost(look: HostStateQuery, service: Service): Promise<Reading<HostReading>> {
   const { host } = service;
   const seen = { at: instant(look.clock()), source: host };
   const state = askHostState(withSudoIfAllowed(look, service), look.programs).command;
@@ -85,7 +85,7 @@ async function readHost(look: StateLook, service: Service): Promise<Reading<Host
   );
 }
 
-async function readCounters(look: StateLook, service: Service): Promise<NetworkReading | null> {
+async function readCounters(look: HostStateQuery, service: Service): Promise<NetworkReading | null> {
   const iptables = listIptables(withSudoIfAllowed(look, service));
   const answer = await run(
     look,
@@ -96,7 +96,7 @@ async function readCounters(look: StateLook, service: Service): Promise<NetworkR
 }
 
 /** Returns the nftables listing; `null` if the host has no `nft`, or if the listing failed or was cut. */
-async function readNft(look: StateLook, service: Service, output: string): Promise<string | null> {
+async function readNft(look: HostStateQuery, service: Service, output: string): Promise<string | null> {
   const key = `${service.host} nft`;
   if (!hasNft(output) || look.refused.has(key)) return null;
   const answer = await run(look, service.host, `${askNft(service).command} && echo ${END_OF_READING}`);
@@ -104,14 +104,14 @@ async function readNft(look: StateLook, service: Service, output: string): Promi
   return answer.ok && answer.output.trimEnd().endsWith(END_OF_READING) ? answer.output : null;
 }
 
-const withSudoIfAllowed = ({ refused }: StateLook, { host, sudo }: Service) => ({
+const withSudoIfAllowed = ({ refused }: HostStateQuery, { host, sudo }: Service) => ({
   host,
   sudo: sudo && !refused.has(host),
 });
 
 type Answer = { readonly ok: true; readonly output: string } | { readonly ok: false; readonly failure: string };
 
-async function run({ hosts, timeoutMs, signal }: StateLook, name: string, command: string): Promise<Answer> {
+async function run({ hosts, timeoutMs, signal }: HostStateQuery, name: string, command: string): Promise<Answer> {
   const host = hosts.get(name);
   if (!host) return { ok: false, failure: 'there is no way to this host' };
   // Merging stderr into stdout keeps their lines in order.

@@ -3,7 +3,7 @@ import { gap, known } from '../../../src/domain/monitor/reading.js';
 import { nodesIn } from './labctl.js';
 import type { StatusOf } from './look.js';
 
-export interface WitnessLook {
+export interface LabHostQuery {
   /**
    * Lists all nodes on the host in the format of `labctl ps --json`. Rejects if there is no response. Called for every
    * sample, so it must not spawn a process. Starting Node.js every second would cost more than all other monitoring.
@@ -15,7 +15,7 @@ export interface WitnessLook {
 }
 
 /** Queries a lab's host for the status of all its nodes at once. */
-export async function lookAtHost({ nodes, source, clock }: WitnessLook): Promise<StatusOf> {
+export async function observeLabHost({ nodes, source, clock }: LabHostQuery): Promise<StatusOf> {
   const answer = await nodes().then(
     (listed) => nodesIn(listed) ?? 'it lists no nodes',
     (error: Error) => error.message,

@@ -9,7 +9,7 @@ import type { ProcessStatus } from './status.js';
 /** Returns a node's process status as reported by its host. */
 export type StatusOf = (node: Target) => Reading<ProcessStatus>;
 
-export interface ProcessLook {
+export interface ProcessQuery {
   readonly manager: ProcessManager;
   /** Hosts, keyed by name. */
   readonly hosts: ReadonlyMap<string, Host>;
@@ -24,7 +24,7 @@ export interface ProcessLook {
 const MAX_BYTES = 512 * 1024;
 
 /** Queries all hosts concurrently for the status of their nodes. */
-export async function lookAtProcesses(look: ProcessLook): Promise<StatusOf> {
+export async function observeProcesses(look: ProcessQuery): Promise<StatusOf> {
   const { manager, otherwise, clock } = look;
   const told = new Map(
     await Promise.all(
@@ -39,7 +39,7 @@ export async function lookAtProcesses(look: ProcessLook): Promise<StatusOf> {
  * Queries one host. The output is parsed even after a non-zero exit, because some systemd versions print the properties
  * that they know and exit with 1 for the rest.
  */
-async function askHost(look: ProcessLook, question: ShellCall): Promise<StatusOf> {
+async function askHost(look: ProcessQuery, question: ShellCall): Promise<StatusOf> {
   const { manager, hosts, timeoutMs, signal, clock } = look;
   const { host, command } = question;
   const { outcome, output } = await collect(

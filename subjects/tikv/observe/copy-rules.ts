@@ -2,7 +2,7 @@ import { gap, mapReading, type Reading } from '../../../src/domain/monitor/readi
 import type { CopyRules, LabelConstraint } from '../picture.js';
 import { type PdReader, readPd } from './pd-readings.js';
 import { replicationSchema, rulesSchema } from './pd-schemas.js';
-import { remembered, type TierLook } from './remembered.js';
+import { remembered, type TieredQuery } from './remembered.js';
 
 /**
  * Polling interval for placement rules. They rarely change, and there can be many, because TiDB has one for each table
@@ -11,15 +11,15 @@ import { remembered, type TierLook } from './remembered.js';
 const EVERY_MS = 60_000;
 
 /** Creates the cached query for PD's replication settings and placement rules. */
-export const createCopyRulesLook = (reader: PdReader): TierLook<Reading<CopyRules>> =>
+export const createReplicaRulesQuery = (reader: PdReader): TieredQuery<Reading<CopyRules>> =>
   remembered({
-    look: (signal) => lookAtRules(reader, signal),
+    look: (signal) => observeReplicaRules(reader, signal),
     everyMs: EVERY_MS,
     clock: reader.clock,
     isWhole: () => true,
   });
 
-async function lookAtRules(reader: PdReader, signal?: AbortSignal): Promise<Reading<CopyRules>> {
+async function observeReplicaRules(reader: PdReader, signal?: AbortSignal): Promise<Reading<CopyRules>> {
   const [replication, rules] = await Promise.all([
     readPd(reader, { path: '/pd/api/v1/config/replicate', schema: replicationSchema, signal }),
     readPd(reader, { path: '/pd/api/v1/config/rules', schema: rulesSchema, signal }),

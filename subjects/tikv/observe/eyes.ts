@@ -17,15 +17,15 @@ import { createLeaderWatch } from './leader-memory.js';
 import { isSomethingDown, withoutOwnStall } from './own-stall.js';
 import { createPdClient } from './pd-client.js';
 import { listPdEndpoints } from './pd-doors.js';
-import { createPdLook } from './pd-look.js';
-import { askPdForOthers, createMemberLook, lookAtMember, withWitness } from './pd-members.js';
+import { createPdQuery } from './pd-look.js';
+import { askPdForOthers, createMemberQuery, observePdMember, withWitness } from './pd-members.js';
 import type { PdReader } from './pd-readings.js';
 import type { PdMembers } from './pd-schemas.js';
 import { nameStores, type StoreNames } from './pd-stores.js';
 import { placementOf } from './placement.js';
 import { EVERY_PORT_IS_OPEN, type PortMemory } from './port-memory.js';
 import { unitsForProof } from './proof-units.js';
-import { lookAtPorts, storesOf } from './store-looks.js';
+import { observeStorePorts, storesOf } from './store-looks.js';
 import { createTrendWatch } from './trend-watch.js';
 
 export interface TikvObserverOptions {
@@ -90,7 +90,7 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
   const reader: PdReader = { pd, clock };
   const leadershipOf = createLeaderWatch();
   const trendsOf = createTrendWatch(profile.cluster.regionHeartbeatMs, { isAsked });
-  const lookAtPd = createPdLook({
+  const lookAtPd = createPdQuery({
     reader,
     everyMs: profile.cluster.storeHeartbeatMs,
     gently,
@@ -98,8 +98,8 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
   });
   const memberLooks = inventory.pd.map((member) =>
     gently
-      ? createMemberLook(reader, member, { ...gently, ports, isGiven: given.includes(member.clientUrl) })
-      : (_: Tier, signal?: AbortSignal) => lookAtMember(reader, member, signal),
+      ? createMemberQuery(reader, member, { ...gently, ports, isGiven: given.includes(member.clientUrl) })
+      : (_: Tier, signal?: AbortSignal) => observePdMember(reader, member, signal),
   );
   const lookAtMembers = async (tier: Tier, signal?: AbortSignal) =>
     askPdForOthers(reader, await Promise.all(memberLooks.map((look) => look(tier, signal))), signal);
@@ -114,7 +114,7 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
       askHosts(tier, signal, few?.processes ?? units),
       lookAtMembers(tier, signal),
       lookAtPd(tier, signal),
-      lookAtPorts(
+      observeStorePorts(
         { inventory, requestMs, clock, access, ports, goodForMs: tier === 'vitals' ? gently?.portsMs : 0 },
         signal,
       ),

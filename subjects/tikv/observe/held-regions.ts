@@ -17,7 +17,7 @@ export interface HeldRegions {
     | { readonly kind: 'elsewhere'; readonly store: string };
 }
 
-export interface HeldLook {
+export interface RegionListingQuery {
   readonly reader: PdReader;
   /** Version of the PD leader, or `null` if it reported none. */
   readonly version: string | null;
@@ -42,7 +42,7 @@ const MOST_IN_ONE_ANSWER = 20_000;
  * - If one store is not Up, counts suffice while nothing else is unhealthy. Otherwise that store's regions are listed.
  * - If two or more are not Up, placement is unknown and no store may be taken out of service.
  */
-export async function lookAtHeld(look: HeldLook): Promise<Reading<HeldRegions>> {
+export async function observeRegionListing(look: RegionListingQuery): Promise<Reading<HeldRegions>> {
   const { reader, version, stores, regions, signal } = look;
   const { total } = regions;
   if (!total.known) return total;
@@ -69,7 +69,7 @@ const votes = ({ labels }: PdStoreEntry['store']): boolean =>
  * Checks whether all replicas are present and up to date, apart from those on the store that is not Up. PD counts those
  * as unhealthy only after ten minutes, and until then no list is needed.
  */
-function isAllThatIsAmiss({ store: lost }: PdStoreEntry, { regions }: HeldLook, { stores }: PdStores): boolean {
+function isAllThatIsAmiss({ store: lost }: PdStoreEntry, { regions }: RegionListingQuery, { stores }: PdStores): boolean {
   const isNone = (count: Reading<number>) => factOf(count) === 0;
   const isCurrent = stores.every(({ store, status }) => store.id === lost.id || status.pending_peer_count === 0);
   return isCurrent && isNone(regions.downPeer) && isNone(regions.missingPeer);
@@ -77,7 +77,7 @@ function isAllThatIsAmiss({ store: lost }: PdStoreEntry, { regions }: HeldLook, 
 
 /** Reports every region that is not in `list` as fully replicated. */
 function atFullStrength(
-  { regions: { total }, scheduling }: HeldLook,
+  { regions: { total }, scheduling }: RegionListingQuery,
   list: readonly PdRegions['regions'][number][] = [],
 ): Reading<HeldRegions> {
   const voters = scheduling.copies && factOf(scheduling.copies)?.fewestVoters;
@@ -93,7 +93,7 @@ function atFullStrength(
 const CHECKS = { pendingPeer: 'pending-peer', downPeer: 'down-peer', missingPeer: 'miss-peer' } as const;
 
 /** Lists the regions with an unhealthy peer and reports all others as fully replicated. */
-async function allButAmiss(look: HeldLook, { stores }: PdStores): Promise<Reading<HeldRegions>> {
+async function allButAmiss(look: RegionListingQuery, { stores }: PdStores): Promise<Reading<HeldRegions>> {
   const { reader, regions, signal } = look;
   const { total } = regions;
   const amiss = new Map<string, PdRegions['regions'][number]>();
@@ -121,7 +121,7 @@ async function allButAmiss(look: HeldLook, { stores }: PdStores): Promise<Readin
 }
 
 /** Lists the regions of the one store that is not Up. Taking that store out of service affects no other regions. */
-async function regionsOf({ store, status }: PdStoreEntry, { reader, signal }: HeldLook): Promise<Reading<HeldRegions>> {
+async function regionsOf({ store, status }: PdStoreEntry, { reader, signal }: RegionListingQuery): Promise<Reading<HeldRegions>> {
   if (status.region_count > MOST_IN_ONE_ANSWER) {
     const why = `the ${status.region_count} regions of store ${store.id}, which is ${store.state_name}, are too many`;
     return gap(`${NOT_AVAILABLE}${why}`, { at: instant(reader.clock()), source: 'pd' });

@@ -1,16 +1,16 @@
 import { factOf, mapReading } from '../../../src/domain/monitor/reading.js';
 import { collect } from '../../../src/host/collect.js';
-import type { ProcessLook, StatusOf } from '../../shared/processes/look.js';
+import type { ProcessQuery, StatusOf } from '../../shared/processes/look.js';
 import type { Service } from '../../shared/processes/manager.js';
 
-type Look = Pick<ProcessLook, 'hosts' | 'timeoutMs' | 'signal'>;
+type HostQueryOptions = Pick<ProcessQuery, 'hosts' | 'timeoutMs' | 'signal'>;
 
 const MAX_BYTES = 256 * 1024;
 /** Matches a safe absolute path. Paths that a host returns are inserted into the next command line. */
 const PLAIN = /^(\/[\w@+][\w@+.-]*)+\/?$/;
 
 /** Adds `hasData` to the status of each PD member whose unit has exited, if that can be determined on its host. */
-export async function withMemberData(statusOf: StatusOf, members: readonly Service[], look: Look): Promise<StatusOf> {
+export async function withMemberData(statusOf: StatusOf, members: readonly Service[], look: HostQueryOptions): Promise<StatusOf> {
   const ended = members.filter(({ node, engine }) => !engine && factOf(statusOf(node))?.state === 'exited');
   const found = new Map(await Promise.all(ended.map(async (one) => [one.node, await hasLog(one, look)] as const)));
   return (node) => {
@@ -23,7 +23,7 @@ export async function withMemberData(statusOf: StatusOf, members: readonly Servi
  * Checks whether the data directory that the next start would use contains a Raft write-ahead log. Returns `undefined`
  * if this cannot be determined.
  */
-async function hasLog(service: Service, { hosts, timeoutMs, signal }: Look): Promise<boolean | undefined> {
+async function hasLog(service: Service, { hosts, timeoutMs, signal }: HostQueryOptions): Promise<boolean | undefined> {
   const host = hosts.get(service.host);
   if (!host) return undefined;
   const run = (command: string) => collect(host, { command, timeoutMs, maxBytes: MAX_BYTES }, signal);

@@ -4,12 +4,12 @@ import type { Tier } from '../../../src/subject/protocol.js';
 import { atLeast } from '../picture/version.js';
 import type { Regions, Scheduling } from '../picture.js';
 import type { Gentleness } from './gently.js';
-import { type HeldRegions, lookAtHeld } from './held-regions.js';
+import { type HeldRegions, observeRegionListing } from './held-regions.js';
 import { type PdReader, readPd } from './pd-readings.js';
 import { membersSchema, type PdMembers, type PdStores, regionsSchema, storesSchema } from './pd-schemas.js';
 import { createRegionCounts } from './region-counts.js';
 import { createRegionTotals } from './region-totals.js';
-import { createSchedulingLook } from './scheduling.js';
+import { createSchedulingQuery } from './scheduling.js';
 
 /** Everything fetched from the PD leader for one cluster state. */
 export interface PdTold {
@@ -21,7 +21,7 @@ export interface PdTold {
   readonly held: Reading<HeldRegions> | null;
 }
 
-export interface PdLookOptions {
+export interface PdQueryOptions {
   readonly reader: PdReader;
   /** Cache lifetime of the scheduler configuration. */
   readonly everyMs: number;
@@ -34,8 +34,8 @@ export interface PdLookOptions {
  * Creates the PD query, which sends all its requests in parallel. With rate-limited polling it first checks that PD
  * responds, to avoid adding load to a struggling PD.
  */
-export function createPdLook({ reader, everyMs, gently, doors }: PdLookOptions) {
-  const lookAtScheduling = createSchedulingLook(reader, gently?.everyMs ?? everyMs);
+export function createPdQuery({ reader, everyMs, gently, doors }: PdQueryOptions) {
+  const lookAtScheduling = createSchedulingQuery(reader, gently?.everyMs ?? everyMs);
   const countRegions = createRegionCounts(reader, 0);
   const countGently = createRegionTotals({ reader, everyMs: gently?.everyMs ?? 0, doors });
   const members = (signal?: AbortSignal) =>
@@ -63,7 +63,7 @@ export function createPdLook({ reader, everyMs, gently, doors }: PdLookOptions) 
     ]);
     const version = leader?.binary_version ?? null;
     const told = { listed, ...counted, scheduling: asFarAsKnown(scheduling, version) };
-    return { ...told, held: tier === 'placement' ? await lookAtHeld({ ...told, reader, version, signal }) : null };
+    return { ...told, held: tier === 'placement' ? await observeRegionListing({ ...told, reader, version, signal }) : null };
   }
 
   return gently ? lookGently : lookAtOnce;

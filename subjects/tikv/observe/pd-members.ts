@@ -23,7 +23,7 @@ import { remembered } from './remembered.js';
 type Member = TikvInventory['pd'][number];
 
 /** Queries the two endpoints that a PD process can serve without a leader. */
-export async function lookAtMember(
+export async function observePdMember(
   reader: PdReader,
   { name, clientUrl }: Member,
   signal?: AbortSignal,
@@ -47,7 +47,7 @@ interface Pulse {
   readonly quorum: Reading<EtcdHealth>;
 }
 
-export interface MemberLookOptions {
+export interface MemberQueryOptions {
   /** Cache lifetime of the member's start time. */
   readonly everyMs: number;
   readonly ports: PortMemory;
@@ -59,10 +59,10 @@ export interface MemberLookOptions {
  * Creates a member query that needs half the requests. The etcd health response also shows that the process is
  * reachable, and the start time is fetched again only after `everyMs`.
  */
-export function createMemberLook(
+export function createMemberQuery(
   reader: PdReader,
   { name, clientUrl }: Member,
-  { everyMs, ports, isGiven }: MemberLookOptions,
+  { everyMs, ports, isGiven }: MemberQueryOptions,
 ) {
   const startedAt = remembered({
     look: async (signal) => {

@@ -2,7 +2,7 @@ import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import { type Gap, gap, type Reading } from '../../../src/domain/monitor/reading.js';
 
 /** A port and the query that checks it. */
-export interface PortLook<T> {
+export interface PortQuery<T> {
   /** Kind and address of the port, such as `status 10.0.1.4:20180`. */
   readonly port: string;
   readonly look: () => Promise<Reading<T>>;
@@ -15,7 +15,7 @@ const TURNS = 10;
 
 /** Tracks which ports have ever responded to Medic. */
 export interface PortMemory {
-  ask<T>(port: PortLook<T>): Promise<Reading<T>>;
+  ask<T>(port: PortQuery<T>): Promise<Reading<T>>;
 }
 
 /** After a failure, the cache is bypassed for this long, which gives the problem time to clear. */
@@ -36,7 +36,7 @@ export function createPortMemory(clock: () => number): PortMemory {
   let turn = 0;
   const closed = new Map<string, { readonly at: number; readonly gap: Gap }>();
   return {
-    async ask<T>({ port, look, isOpen, goodForMs = 0 }: PortLook<T>): Promise<Reading<T>> {
+    async ask<T>({ port, look, isOpen, goodForMs = 0 }: PortQuery<T>): Promise<Reading<T>> {
       const kept = good.get(port);
       if (kept && goodForMs > 0 && clock() < kept.until) return kept.reading as Reading<T>;
       good.delete(port);

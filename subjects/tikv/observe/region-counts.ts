@@ -2,13 +2,13 @@ import { mapReading, type Reading } from '../../../src/domain/monitor/reading.js
 import type { PeersByStore, Regions } from '../picture.js';
 import { type PdReader, readPd } from './pd-readings.js';
 import { amissSchema, countSchema, isLearner, type PdPeer, regionStatsSchema } from './pd-schemas.js';
-import { remembered, type TierLook } from './remembered.js';
+import { remembered, type TieredQuery } from './remembered.js';
 
 /**
  * Creates the region count query for a lab, which has few regions. Results are cached for `everyMs`, and 0 disables the
  * cache.
  */
-export const createRegionCounts = (reader: PdReader, everyMs: number): TierLook<Regions> =>
+export const createRegionCounts = (reader: PdReader, everyMs: number): TieredQuery<Regions> =>
   remembered({
     look: (signal) => countRegions(reader, signal),
     everyMs,

@@ -11,13 +11,13 @@ export interface Remembering<T> {
 }
 
 /** A query made for a cluster state of the given tier. */
-export type TierLook<T> = (tier: Tier, signal?: AbortSignal) => Promise<T>;
+export type TieredQuery<T> = (tier: Tier, signal?: AbortSignal) => Promise<T>;
 
 /**
  * Caches a query for data that rarely changes. The monitor reuses the last result, with its original timestamp, until
  * it expires. Tickets always get fresh data, because they decide, act and verify based on it.
  */
-export function remembered<T>({ look, everyMs, clock, isWhole }: Remembering<T>): TierLook<T> {
+export function remembered<T>({ look, everyMs, clock, isWhole }: Remembering<T>): TieredQuery<T> {
   let last: { readonly at: number; readonly seen: T } | null = null;
   return async (tier, signal) => {
     const now = clock();

@@ -1,17 +1,17 @@
 import { mapReading } from '../../../src/domain/monitor/reading.js';
 import type { Scheduling } from '../picture.js';
 import { askPdForHeld, askPdForLimits, askPdForPaused, askPdForSchedulers } from '../services.js';
-import { createCopyRulesLook } from './copy-rules.js';
+import { createReplicaRulesQuery } from './copy-rules.js';
 import { type PdReader, readPd } from './pd-readings.js';
 import { heldStoresSchema, scheduleConfigSchema, schedulerNamesSchema } from './pd-schemas.js';
-import { remembered, type TierLook } from './remembered.js';
+import { remembered, type TieredQuery } from './remembered.js';
 
 /**
  * Creates the query for PD's scheduler configuration. Only operators change it, so the result is cached for `everyMs`
  * with its original timestamp. Incomplete results are not cached.
  */
-export function createSchedulingLook(reader: PdReader, everyMs: number): TierLook<Scheduling> {
-  const lookAtCopies = createCopyRulesLook(reader);
+export function createSchedulingQuery(reader: PdReader, everyMs: number): TieredQuery<Scheduling> {
+  const lookAtCopies = createReplicaRulesQuery(reader);
   const lookAtOrders = remembered({
     look: (signal) => ordersTo(reader, signal),
     everyMs,

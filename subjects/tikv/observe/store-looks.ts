@@ -12,7 +12,7 @@ import type { PdStoreEntry } from './pd-schemas.js';
 import { readStores, type StoreNames } from './pd-stores.js';
 import type { PortMemory } from './port-memory.js';
 
-export interface PortLook {
+export interface StorePortOptions {
   readonly inventory: TikvInventory;
   readonly requestMs: number;
   readonly clock: () => number;
@@ -32,7 +32,7 @@ export interface StorePorts {
  * Sends `GET /status` to each store in the inventory and opens a TCP connection to its client port. Returns the results
  * by store name.
  */
-export async function lookAtPorts(options: PortLook, signal?: AbortSignal): Promise<ReadonlyMap<string, StorePorts>> {
+export async function observeStorePorts(options: StorePortOptions, signal?: AbortSignal): Promise<ReadonlyMap<string, StorePorts>> {
   const looks = options.inventory.stores.map(async (store): Promise<[string, StorePorts]> => {
     const [reach, clientPort] = await Promise.all([
       askStatus(options, store, signal),
@@ -44,7 +44,7 @@ export async function lookAtPorts(options: PortLook, signal?: AbortSignal): Prom
 }
 
 function askStatus(
-  { requestMs, clock, access, ports, goodForMs }: PortLook,
+  { requestMs, clock, access, ports, goodForMs }: StorePortOptions,
   { name, statusAddress }: InventoryStore,
   signal?: AbortSignal,
 ): Promise<Reading<Reach>> {
@@ -57,7 +57,7 @@ function askStatus(
 }
 
 function tryClientPort(
-  { requestMs, clock, ports, goodForMs }: PortLook,
+  { requestMs, clock, ports, goodForMs }: StorePortOptions,
   { name, address, statusAddress }: InventoryStore,
   signal?: AbortSignal,
 ): Promise<Reading<ClientPort>> {

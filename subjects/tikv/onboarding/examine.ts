@@ -29,7 +29,7 @@ const OLDEST = { major: 6, minor: 5 };
 export async function clusterFindings(subject: TikvSettings, deps: ClusterDeps): Promise<Finding[]> {
   const access = await deps.access(subject).catch((error: unknown) => wordsOf(error));
   if (typeof access === 'string') return [fix(`${subject.name} access`, access)];
-  const endpoints = await Promise.all(subject.pd.endpoints.map((origin) => lookAt(origin, access, deps.now)));
+  const endpoints = await Promise.all(subject.pd.endpoints.map((origin) => observeEndpoint(origin, access, deps.now)));
   const found = await discover({
     endpoints: subject.pd.endpoints,
     access: () => access,
@@ -51,7 +51,7 @@ interface Endpoint {
   readonly clusterId: string | null;
 }
 
-async function lookAt(origin: string, access: HttpAccess, now: () => number): Promise<Endpoint> {
+async function observeEndpoint(origin: string, access: HttpAccess, now: () => number): Promise<Endpoint> {
   const outcome = await askHttp({ origin, method: 'GET', path: '/pd/api/v1/members', deadlineMs: requestMs, access });
   const found = await discover({
     endpoints: [origin],
@@ -106,7 +106,7 @@ interface Reached {
 }
 
 async function membersFindings(name: string, { inventory }: Discovered, reached: Reached): Promise<Finding[]> {
-  const looks = await Promise.all(inventory.pd.map((member) => lookAtHealth(member, reached)));
+  const looks = await Promise.all(inventory.pd.map((member) => observeHealth(member, reached)));
   return [quorumFinding(name, looks), clockFinding(name, looks)];
 }
 
@@ -117,7 +117,7 @@ interface Health {
   readonly offsetMs: number | null;
 }
 
-async function lookAtHealth(
+async function observeHealth(
   { name, clientUrl }: Discovered['inventory']['pd'][number],
   { access, now }: Reached,
 ): Promise<Health> {

@@ -5,8 +5,8 @@ import { instant } from '../../../src/domain/ids.js';
 import { gap } from '../../../src/domain/monitor/reading.js';
 import type { HttpAnswer, SubjectObserver } from '../../../src/subject/protocol.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
-import { lookAtHostStates } from '../../shared/host-diagnostics/look.js';
-import { lookAtProcesses } from '../../shared/processes/look.js';
+import { observeHostStates } from '../../shared/host-diagnostics/look.js';
+import { observeProcesses } from '../../shared/processes/look.js';
 import { fleetTikv } from '../fleet.js';
 import { aboutOf } from '../invariants/alerts.js';
 import { endpointsOf, nodeAt } from '../inventory.js';
@@ -90,7 +90,7 @@ async function openObserver(
       profile,
       units,
       askHosts: (tier, signal, services = []) =>
-        lookAtProcesses({
+        observeProcesses({
           manager: servicesManager(() => (tier === 'placement' ? services : [])),
           ...reached,
           otherwise:
@@ -102,7 +102,7 @@ async function openObserver(
       probe: { reading: () => told()?.probe ?? { ...silent, observedAt: instant(now()) } },
       ...(clients && { clients: { reading: () => told()?.clients ?? silent } }),
       lookOnHosts: (services, signal) =>
-        lookAtHostStates({
+        observeHostStates({
           ...reached,
           ...listConnections(inventory, units),
           services,

@@ -8,7 +8,7 @@ import { askPdForSchedulers, askPdMembers } from '../services.js';
  * `Subject.firstLooks`: what tells the suspects of the first rule that matches apart, then who leads PD and what it is told to
  * schedule, each once.
  */
-export function firstLooks(violations: readonly Violation[], picture: TikvState): readonly Call[] {
+export function getInitialQueries(violations: readonly Violation[], picture: TikvState): readonly Call[] {
   for (const rule of RULES) {
     const target = rule.matches(violations);
     if (target === null) continue;

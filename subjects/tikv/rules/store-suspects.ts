@@ -179,9 +179,9 @@ function assessLink(facts: TikvFacts, store: Target): Assessment {
   const silence = silenceOf(opinion);
   if (silence === null)
     return refuted(`PD does not wait for ${store}: it is removed or being removed`, {
-      against: [facts.pictureId, pdLook(facts, store)],
+      against: [facts.pictureId, getPdStoreEvidenceId(facts, store)],
     });
-  const grounds = { for: [host.id, port.id, facts.pictureId, pdLook(facts, store)] };
+  const grounds = { for: [host.id, port.id, facts.pictureId, getPdStoreEvidenceId(facts, store)] };
   if (doesAnswer(port.value))
     return justBack(facts.picture, store) ?? supported(0.85, `${words} and its port answers, yet ${silence}`, grounds);
   if (port.value.kind === 'silent' && !port.value.connected)
@@ -193,7 +193,7 @@ function assessLink(facts: TikvFacts, store: Target): Assessment {
 function assessHeard(facts: TikvFacts, store: Target, port: Told<unknown>): Assessment {
   const { picture } = facts;
   const trouble = networkTroubleOf(picture, store);
-  const grounds = { against: [facts.pictureId, port.id, pdLook(facts, store)] };
+  const grounds = { against: [facts.pictureId, port.id, getPdStoreEvidenceId(facts, store)] };
   const heard = `PD has fresh heartbeats of ${store}`;
   if (!trouble.known) return open(0.2, `${heard}; how its peers find it: ${trouble.reason}`);
   const others = [...trouble.value.with];
@@ -245,6 +245,6 @@ function pdIdOf(picture: TikvState, name: Target): string | null {
   return pd?.known ? (pd.value?.id ?? null) : null;
 }
 
-function pdLook(facts: TikvFacts, store: Target) {
+function getPdStoreEvidenceId(facts: TikvFacts, store: Target) {
   return citationOf(facts, askPdAboutStore(pdIdOf(facts.picture, store)));
 }

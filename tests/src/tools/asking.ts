@@ -1,4 +1,4 @@
-import { createLook } from '../../../activities/look.js';
+import { createQueryActivities } from '../../../activities/look.js';
 import type { SubjectContext } from '../../../activities/room.js';
 import { inActivity } from '../../../app/replay/whatif/activity-context.js';
 import { whyNoRead } from '../../../app/worker/self-scope.js';
@@ -20,7 +20,7 @@ export function askingBy(tools: ToolsConfig) {
   const lamp = { ...lampRoom({ on: true, serial: 's' }, '/usr/bin'), subject: TIKV } as unknown as SubjectContext;
   const room: SubjectContext = { ...lamp, ...withTools(lamp, openTools(tools, process.env)) };
   const evidence = createOverlayStore({});
-  const { look } = createLook({
+  const { look } = createQueryActivities({
     ...{ rooms: new Map([['tikv', room]]), evidence, secrets: [], now: Date.now },
     ...{ refuses: whyNoRead(NO_SELF), onLook: () => {} },
   });

@@ -7,7 +7,7 @@ import { gap } from '../../../src/domain/monitor/reading.js';
 import { isWhole } from '../../../src/domain/monitor/violation.js';
 import { advance, type Findings, NOTHING_WATCHED, type WatchState } from '../../../src/domain/monitor/watching.js';
 import type { SubjectObserver } from '../../../src/subject/protocol.js';
-import { lookAtHost } from '../../../subjects/shared/processes/look-at-lab.js';
+import { observeLabHost } from '../../../subjects/shared/processes/look-at-lab.js';
 import { fleetTikv } from '../../../subjects/tikv/fleet.js';
 import { discover } from '../../../subjects/tikv/observe/discover.js';
 import { createTikvObserver } from '../../../subjects/tikv/observe/eyes.js';
@@ -57,7 +57,7 @@ describe('the eyes on a live lab', () => {
     });
     const inventory = { subject: 'tikv', pd: topology.pd, stores: topology.stores } as const;
     const nodes = () => test.lab.ps({ timeoutMs: watch.sampleMs });
-    const askHosts = () => lookAtHost({ nodes, source: 'lab labd', clock: Date.now });
+    const askHosts = () => observeLabHost({ nodes, source: 'lab labd', clock: Date.now });
     eyes = createTikvObserver({ inventory, profile: PROFILES.fast, askHosts, probe, clock: Date.now });
     patrol = startPatrol(eyes);
   });

@@ -4,7 +4,7 @@ import type { Moment } from '../../../bench/recordings/pictures.js';
 import type { ReasonerInput, PastProposal } from '../../../src/domain/diagnosis/digest.js';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import type { NextStep, ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
-import { NOTHING_NOTED, noteLook, noteWorld } from '../../../src/domain/diagnosis/progress.js';
+import { NOTHING_NOTED, trackQueryResults, noteWorld } from '../../../src/domain/diagnosis/progress.js';
 import { type Call, callBytes, describeCall } from '../../../src/domain/diagnosis/query.js';
 import { type EvidenceId, evidenceId, instant, ticketId } from '../../../src/domain/ids.js';
 import { fingerprint, type Violation } from '../../../src/domain/monitor/violation.js';
@@ -123,7 +123,7 @@ export async function investigate({ moments, filed, proposals = [] }: Investigat
       const id = add({ ...seen(picture.at, call, exit), failure, durationMs, sha256 }, body);
       return { call, found: evidence.find((one) => one.id === id) ?? missing(id) };
     });
-    progress = noteLook(progress, found);
+    progress = trackQueryResults(progress, found);
     mostIdle = Math.max(mostIdle, progress.idle);
   }
 }

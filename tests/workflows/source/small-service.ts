@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { createAct } from '../../../activities/act.js';
 import { createAuthorise } from '../../../activities/authorise.js';
 import { createPolicyActivities } from '../../../activities/judge.js';
-import { createLook } from '../../../activities/look.js';
+import { createQueryActivities } from '../../../activities/look.js';
 import { createPlaybook } from '../../../activities/playbook.js';
 import type { SubjectContext } from '../../../activities/room.js';
 import { rulesOf } from '../../../activities/room.js';
@@ -179,7 +179,7 @@ function activitiesOf(
     self: NO_SELF,
     now: Date.now,
   };
-  const refuses: Parameters<typeof createLook>[0]['refuses'] = (of, call) => {
+  const refuses: Parameters<typeof createQueryActivities>[0]['refuses'] = (of, call) => {
     const { kind, reason } = evaluateQueryPolicy(call, rulesOf(of, NO_SELF));
     return kind === 'read' ? null : reason;
   };
@@ -191,7 +191,7 @@ function activitiesOf(
       const until = new Date(Date.now() + request.forMs).toISOString();
       return answer.granted ? { ...answer, lease: { ...answer.lease, until } } : answer;
     },
-    ...createLook({ rooms, evidence: store, secrets: [], now: Date.now, onLook: () => {}, refuses }),
+    ...createQueryActivities({ rooms, evidence: store, secrets: [], now: Date.now, onLook: () => {}, refuses }),
     ...createSample({ rooms, now: Date.now }),
     ...createPlaybook({ rooms, policy: ruling.policy }),
     ...createThink({ rooms, evidence: store }),

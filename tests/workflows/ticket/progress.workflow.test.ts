@@ -3,7 +3,7 @@ import type { NextStep } from '../../../src/domain/diagnosis/next-step.js';
 import {
   GIVE_UP_AFTER,
   NOTHING_NOTED,
-  noteLook,
+  trackQueryResults,
   noteWorld,
   type Progress,
 } from '../../../src/domain/diagnosis/progress.js';
@@ -127,7 +127,7 @@ describe('a ticket that goes round in circles', () => {
     const call: Call = { kind: 'shell', host: 'lab', command: 'labctl ps' };
     const world = { broken: [violation().fingerprint], unknown: [] };
     const idle = Array.from({ length: GIVE_UP_AFTER }).reduce<Progress>(
-      (progress) => noteLook(noteWorld(progress, world), [{ call, found: evidence(evidenceId(1), { call }) }]),
+      (progress) => trackQueryResults(noteWorld(progress, world), [{ call, found: evidence(evidenceId(1), { call }) }]),
       NOTHING_NOTED,
     );
     const opened = openTicket(input.filing, input.admission);

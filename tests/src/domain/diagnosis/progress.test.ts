@@ -8,7 +8,7 @@ import {
   NOTHING_NOTED,
   noteConclusion,
   noteFailedProposal,
-  noteLook,
+  trackQueryResults,
   noteNews,
   noteWorld,
   type Progress,
@@ -27,9 +27,9 @@ const said = (call: Call, sha256 = 'same') => ({ call, found: look(2, { call, sh
 const BROKEN = { broken: ['tikv:store-reachable:tikv-2'], unknown: [] };
 const start = noteWorld(NOTHING_NOTED, BROKEN);
 /** One turn in an unchanged world. */
-const turn = (progress: Progress, ...looks: Parameters<typeof noteLook>[1]) =>
-  noteLook(noteWorld(progress, BROKEN), looks);
-const turns = (...all: readonly Parameters<typeof noteLook>[1][]) =>
+const turn = (progress: Progress, ...looks: Parameters<typeof trackQueryResults>[1]) =>
+  trackQueryResults(noteWorld(progress, BROKEN), looks);
+const turns = (...all: readonly Parameters<typeof trackQueryResults>[1][]) =>
   all.reduce((progress, looks) => turn(progress, ...looks), start);
 
 describe('looks', () => {
@@ -116,13 +116,13 @@ describe('patience', () => {
     expect(before.idle).toBe(2);
     const moved = noteWorld(before, { broken: [...BROKEN.broken, 'tikv:store-up:tikv-2'], unknown: [] });
     expect(moved.idle).toBe(0);
-    expect(noteLook(moved, again).idle).toBe(0);
+    expect(trackQueryResults(moved, again).idle).toBe(0);
   });
 
   it('nor while nothing is broken: the limits of the ticket end that', () => {
     const calm = { broken: [], unknown: ['pd-quorum'] };
     let progress = noteWorld(turns(again), calm);
-    for (let i = 0; i < 10; i += 1) progress = noteLook(noteWorld(progress, calm), again);
+    for (let i = 0; i < 10; i += 1) progress = trackQueryResults(noteWorld(progress, calm), again);
     expect(progress.idle).toBe(0);
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { describeCall } from '../../../../src/domain/diagnosis/query.js';
 import type { Violation } from '../../../../src/domain/monitor/violation.js';
-import { expectedLooks, lookedInto } from '../../../../src/reasoner/rules/expected.js';
+import { listExpectedCauseQueries, selectHypothesesToQuery } from '../../../../src/reasoner/rules/expected.js';
 import type { Assessment, CandidateCause } from '../../../../src/subject/protocol.js';
 import { TIKV } from '../../../../subjects/tikv/subject.js';
 import { healthy, justKilled } from '../../../subjects/tikv/pictures.js';
@@ -12,7 +12,7 @@ const violation = (invariant: string, target: string): Violation => ({
 });
 
 const looks = (expects: string, of: Violation, picture = healthy()) =>
-  expectedLooks(TIKV, { violations: [of], picture, expects })?.map(describeCall) ?? null;
+  listExpectedCauseQueries(TIKV, { violations: [of], picture, expects })?.map(describeCall) ?? null;
 
 describe('where earlier incidents name a cause, what is asked first', () => {
   it('is all that could refute that cause, and nothing for the others', () => {
@@ -56,7 +56,7 @@ describe('the expected cause', () => {
       suspect: suspect(name),
       assessment: { status, confidence, for: [], against: [], because: '' },
     }));
-  const into = (of: ReturnType<typeof board>) => lookedInto(of, 'dead', {}).map((one) => one.suspect.cause.class);
+  const into = (of: ReturnType<typeof board>) => selectHypothesesToQuery(of, 'dead', {}).map((one) => one.suspect.cause.class);
 
   it('is looked into alone as long as it may be that', () => {
     expect(into(board(['dead', 'open'], ['frozen', 'open']))).toEqual(['dead']);

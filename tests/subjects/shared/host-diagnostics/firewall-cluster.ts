@@ -1,4 +1,4 @@
-import { lookAtHostStates } from '../../../../subjects/shared/host-diagnostics/look.js';
+import { observeHostStates } from '../../../../subjects/shared/host-diagnostics/look.js';
 import { listConnections } from '../../../../subjects/tikv/observe/connections.js';
 import { PORT } from '../../../support/namespaces.js';
 
@@ -10,7 +10,7 @@ export function observe(network) {
     address: `${network.addressOf(name)}:${PORT}`,
     statusAddress: `${network.addressOf(name)}:20180`,
   }));
-  return lookAtHostStates({
+  return observeHostStates({
     ...listConnections({ subject: 'tikv', pd: [], stores }, services),
     services,
     programs: ['tikv-server'],

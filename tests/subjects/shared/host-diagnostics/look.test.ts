@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { NOTHING_RAN } from '../../../../src/host/host.js';
 import { LIST_NFT, NFT } from '../../../../subjects/shared/host-diagnostics/firewall/nftables.js';
-import { lookAtHostStates } from '../../../../subjects/shared/host-diagnostics/look.js';
+import { observeHostStates } from '../../../../subjects/shared/host-diagnostics/look.js';
 import { END_OF_READING } from '../../../../subjects/shared/host-diagnostics/network-reading.js';
 import { listConnections } from '../../../../subjects/tikv/observe/connections.js';
 
@@ -30,7 +30,7 @@ function mockHost({ state, nft = '', address = '10.0.1.1:20160', stores = 1 }) {
     clock: Date.now,
     timeoutMs: 10_000,
   };
-  return { commands, look: async () => (await lookAtHostStates(options))['kv-1'].value.traffic };
+  return { commands, look: async () => (await observeHostStates(options))['kv-1'].value.traffic };
 }
 
 const whole = (...lines: string[]) => [...lines, END_OF_READING, ''].join('\n');

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { type Host, NOTHING_RAN, type Outcome } from '../../../../src/host/host.js';
-import { lookAtProcesses } from '../../../../subjects/shared/processes/look.js';
+import { observeProcesses } from '../../../../subjects/shared/processes/look.js';
 import { servicesManager } from '../../../../subjects/tikv/processes.js';
 
 const SERVICES = ['kv-1', 'kv-2'].map((host) => ({ node: `${host}:20160`, host, name: 'tikv-20160', sudo: false }));
@@ -27,7 +27,7 @@ async function look(answers: Readonly<Record<string, Printed>>) {
       return { ...NOTHING_RAN, exitCode: 0, ...outcome };
     },
   });
-  const statusOf = await lookAtProcesses({
+  const statusOf = await observeProcesses({
     manager: servicesManager(() => SERVICES),
     hosts: new Map(Object.entries(answers).map(([name, printed]) => [name, hostThat(name, printed)])),
     otherwise: 'nobody can be asked',

@@ -6,7 +6,7 @@ import { askHttp, type HttpAccess } from '../../../../subjects/tikv/observe/http
 import { createApiClient } from '../../../../subjects/tikv/observe/http-door.js';
 import { createPdClient } from '../../../../subjects/tikv/observe/pd-client.js';
 import { EVERY_PORT_IS_OPEN } from '../../../../subjects/tikv/observe/port-memory.js';
-import { lookAtPorts } from '../../../../subjects/tikv/observe/store-looks.js';
+import { observeStorePorts } from '../../../../subjects/tikv/observe/store-looks.js';
 
 const pem = (name: string) => readFileSync(`tests/fixtures/tls/${name}`, 'utf8');
 const CA = pem('ca.pem');
@@ -87,7 +87,7 @@ describe('a PD that speaks TLS and asks who calls', () => {
       pd: [],
       stores: [{ name: 'kv', address: `127.0.0.1:${port}`, statusAddress: `127.0.0.1:${port}` }],
     } as const;
-    const ports = await lookAtPorts({
+    const ports = await observeStorePorts({
       inventory,
       requestMs: 30_000,
       clock: Date.now,

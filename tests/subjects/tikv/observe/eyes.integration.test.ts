@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { gap } from '../../../../src/domain/monitor/reading.js';
 import type { SubjectObserver } from '../../../../src/subject/protocol.js';
-import { lookAtHost } from '../../../../subjects/shared/processes/look-at-lab.js';
+import { observeLabHost } from '../../../../subjects/shared/processes/look-at-lab.js';
 import { createTikvObserver } from '../../../../subjects/tikv/observe/eyes.js';
 import { storeNamed } from '../../../../subjects/tikv/picture/look-up.js';
 import type { TikvState } from '../../../../subjects/tikv/picture.js';
@@ -28,7 +28,7 @@ beforeEach(async () => {
   eyes = createTikvObserver({
     inventory: cluster.inventory,
     profile: PROFILE,
-    askHosts: () => lookAtHost({ nodes, source: 'lab labd', clock: () => now }),
+    askHosts: () => observeLabHost({ nodes, source: 'lab labd', clock: () => now }),
     probe: { reading: () => gap('no probe here', { at: NOW.toISOString(), source: 'test' }) },
     clock: () => now,
   });

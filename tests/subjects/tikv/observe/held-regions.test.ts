@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { known } from '../../../../src/domain/monitor/reading.js';
-import { createCopyRulesLook } from '../../../../subjects/tikv/observe/copy-rules.js';
-import { lookAtHeld } from '../../../../subjects/tikv/observe/held-regions.js';
+import { createReplicaRulesQuery } from '../../../../subjects/tikv/observe/copy-rules.js';
+import { observeRegionListing } from '../../../../subjects/tikv/observe/held-regions.js';
 import type { PdClient } from '../../../../subjects/tikv/observe/pd-client.js';
 import { storesSchema } from '../../../../subjects/tikv/observe/pd-schemas.js';
 import { fact, healthy } from '../pictures.js';
@@ -48,7 +48,7 @@ const storesIn = (states: readonly string[], regions = 900) =>
   );
 
 const look = (pd: PdClient, total: number, states: readonly string[], changes: object = {}) =>
-  lookAtHeld({
+  observeRegionListing({
     reader: { pd, clock: Date.now },
     version: 'v8.5.5',
     stores: storesIn(states),
@@ -139,7 +139,7 @@ describe('the rules on copies', () => {
       ask: async ({ path }) => answer((path.endsWith('/rules') ? list : { 'max-replicas': 5 }) as object),
       askMember: async () => ({ kind: 'refused', why: 'refused' }),
     };
-    return createCopyRulesLook({ pd, clock: () => 0 })('vitals');
+    return createReplicaRulesQuery({ pd, clock: () => 0 })('vitals');
   };
 
   it('add up for one range, without learners; without rules `max-replicas` counts', async () => {
