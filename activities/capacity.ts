@@ -24,13 +24,13 @@ export function upstreamOf({ room, rules, facts, steps }: CapacityQuestion): rea
   return steps.some((step) => isAboutCapacity({ room, rules, step, sick })) ? upstream : [];
 }
 
-interface Asked extends Pick<CapacityQuestion, 'room' | 'rules'> {
+interface StepCapacityInput extends Pick<CapacityQuestion, 'room' | 'rules'> {
   readonly step: Step;
   /** Targets that have a violation. */
   readonly sick: ReadonlySet<Target | null>;
 }
 
-function isAboutCapacity({ room, rules, step, sick }: Asked): boolean {
+function isAboutCapacity({ room, rules, step, sick }: StepCapacityInput): boolean {
   const kind = classify(step.call, rules).worst;
   const isHealthy = (target: Target) => !sick.has(target);
   switch (capacityOf(room, step, kind)) {

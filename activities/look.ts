@@ -40,7 +40,7 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
     async look({ ticket, id, call }): Promise<Evidence> {
       const room = getSubjectContext(deps.rooms, subjectOf(ticket));
       const began = deps.now();
-      const answer = masked(room, call, await ask(deps, room, call));
+      const answer = masked(room, call, await runQuery(deps, room, call));
       deps.onLook(call);
       const isAnswer = isGood(call, answer);
       const says = isAnswer ? room.subject.describeAnswer?.(call, answer.body) : null;
@@ -119,10 +119,10 @@ const masked = ({ subject }: SubjectContext, call: Call, answer: Answer): Answer
 
 type Answer = Pick<Parameters<typeof describeEvidence>[0], 'host' | 'exit' | 'body' | 'failure'>;
 
-const ask = (deps: QueryDeps, room: SubjectContext, call: Call): Promise<Answer> =>
-  call.kind === 'shell' ? askHost(deps, room, call) : askHttp(deps, room, call);
+const runQuery = (deps: QueryDeps, room: SubjectContext, call: Call): Promise<Answer> =>
+  call.kind === 'shell' ? runShellQuery(deps, room, call) : runHttpQuery(deps, room, call);
 
-async function askHttp(deps: QueryDeps, room: SubjectContext, call: Extract<Call, { kind: 'http' }>): Promise<Answer> {
+async function runHttpQuery(deps: QueryDeps, room: SubjectContext, call: Extract<Call, { kind: 'http' }>): Promise<Answer> {
   const refused = deps.refuses(room, call);
   if (refused) return noAnswer(call.node ?? call.api, refused);
   const answer = await room.eyes.http(call, cancellation());
@@ -134,7 +134,7 @@ async function askHttp(deps: QueryDeps, room: SubjectContext, call: Extract<Call
   };
 }
 
-async function askHost(deps: QueryDeps, room: SubjectContext, call: Extract<Call, { kind: 'shell' }>): Promise<Answer> {
+async function runShellQuery(deps: QueryDeps, room: SubjectContext, call: Extract<Call, { kind: 'shell' }>): Promise<Answer> {
   const host = room.hosts.get(call.host);
   if (!host) return noAnswer(call.host, room.hostless ?? `no host named ${call.host}`);
   const refused = deps.refuses(room, call);

@@ -36,7 +36,7 @@ export interface Facts {
 export const MAX_STATE_AGE_SAMPLES = 3;
 
 /** Policy decisions that lead to a new or repeated approval request. */
-const ASKING: readonly PolicyDecisionKind[] = ['needs-approval', 'unproven'];
+const APPROVAL_REQUEST_KINDS: readonly PolicyDecisionKind[] = ['needs-approval', 'unproven'];
 
 /** Time allowed for a missing reading to arrive. A busy subject is rarely slow for more than a second or two. */
 const GAP_MS = 3_000;
@@ -64,7 +64,7 @@ export async function onFreshFacts<R extends { readonly ruling: PolicyDecision }
     const ruled = await rule(facts);
     if (
       !mayTellMore(room.subject.quorum(facts.picture)) ||
-      !ASKING.includes(ruled.ruling.kind) ||
+      !APPROVAL_REQUEST_KINDS.includes(ruled.ruling.kind) ||
       (looks > 1 && now() >= until)
     )
       return ruled;

@@ -77,7 +77,7 @@ function ofCall(entry: HttpEntry): Found {
   return { entry: 'finished', exit: null, says: `it ended with ${status === null ? failure : `HTTP ${status}`}` };
 }
 
-interface Asked {
+interface EffectCheckOptions {
   readonly found: Found;
   /** True if the action rolls back the step at the same position in the plan. */
   readonly isUndo: boolean;
@@ -87,7 +87,7 @@ interface Asked {
 async function whetherDone(
   room: SubjectContext,
   plan: Pick<Step, 'action' | 'target'>,
-  { found, isUndo }: Asked,
+  { found, isUndo }: EffectCheckOptions,
 ): Promise<CheckVerdict> {
   const action = room.subject.actions.find((a) => a.name === plan.action);
   if (!action) return { verdict: 'unknown', reason: 'a free call has no test of its effect' };

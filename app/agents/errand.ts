@@ -22,7 +22,7 @@ export interface AgentRunDeps {
   readonly now: () => number;
 }
 
-export interface Asked {
+export interface AgentRunRequest {
   readonly agent: Pick<Agent, 'name' | 'limits'>;
   readonly material: readonly Material[];
   /** One-line description of the agent's input. */
@@ -33,7 +33,7 @@ export interface Asked {
 }
 
 /** Starts an agent run as its own ticket, such as `ci-health/7`. */
-export async function startAgentRun(deps: AgentRunDeps, asked: Asked): Promise<TicketId> {
+export async function startAgentRun(deps: AgentRunDeps, asked: AgentRunRequest): Promise<TicketId> {
   const [given, waits] = await Promise.all([keep(deps, asked), deps.waits()]);
   const { name } = asked.agent;
   for (let number = await deps.nextNumber(name); ; number += 1) {
@@ -42,7 +42,7 @@ export async function startAgentRun(deps: AgentRunDeps, asked: Asked): Promise<T
   }
 }
 
-async function keep({ evidence, secrets, now }: AgentRunDeps, { material, title }: Asked): Promise<Violation['kept']> {
+async function keep({ evidence, secrets, now }: AgentRunDeps, { material, title }: AgentRunRequest): Promise<Violation['kept']> {
   const stored = await evidence.put(pack(withoutSecrets(material, { known: secrets })));
   return {
     ...{ at: instant(now()), host: 'given', call: null, exit: 0, durationMs: 0, line: oneLine(title, 200) },
@@ -57,7 +57,7 @@ interface Filed {
   readonly at: Instant;
 }
 
-function inputOf({ agent, title, askedBy, unrouted }: Asked, { id, given, waits, at }: Filed): TicketInput {
+function inputOf({ agent, title, askedBy, unrouted }: AgentRunRequest, { id, given, waits, at }: Filed): TicketInput {
   const told = { invariant: 'given', target: null, severity: 'medium', message: oneLine(title, 200) } as const;
   const violation = { ...told, fingerprint: fingerprint(agent.name, 'given', id), since: at, kept: given };
   return {

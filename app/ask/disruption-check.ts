@@ -1,5 +1,5 @@
 import type { Target } from '../../src/domain/ids.js';
-import { askQuorum, type QuorumAnswer, type QuorumQuestion, tightest } from '../../src/policy/quorum.js';
+import { checkQuorum, type QuorumAnswer, type QuorumQuestion, tightest } from '../../src/policy/quorum.js';
 import type { Subject } from '../../src/subject/protocol.js';
 import { findNamedNodes } from './named-nodes.js';
 
@@ -44,7 +44,7 @@ export function checkDisruption<P>(text: string, { subject, picture, ...clock }:
  */
 function checkNodes(facts: Facts, nodes: readonly Target[], isRolling: boolean): QuorumAnswer {
   const margin = nodes.length > 1 && !isRolling ? tightest(facts.picture, nodes) : null;
-  const answers = nodes.map((node) => askQuorum({ ...facts, influence: { touches: [node], takesAway: [node] } }));
+  const answers = nodes.map((node) => checkQuorum({ ...facts, influence: { touches: [node], takesAway: [node] } }));
   if (margin && margin.spare < 0) {
     const { group, live, unknown, voters, need } = margin;
     const doubt = unknown > 0 ? `, and ${unknown} of unknown state` : '';

@@ -75,7 +75,7 @@ const isCleared = ({ broken, board }: Pick<Answer, 'broken' | 'board'>): boolean
   broken.length === 0 && board.length > 0 && board.every(({ status }) => status === 'refuted');
 
 /** The state of a question under investigation. */
-interface Asked
+interface QuestionState
   extends Pick<Answer, 'target' | 'state' | 'broken' | 'brokenElsewhere' | 'notChecked' | 'intent' | 'quorum'> {
   readonly inquiry: Inquiry;
   readonly question: Question;
@@ -91,7 +91,7 @@ interface Asked
   usd: number;
 }
 
-async function begin(inquiry: Inquiry, question: Question): Promise<Asked> {
+async function begin(inquiry: Inquiry, question: Question): Promise<QuestionState> {
   const { subject: name, text } = question;
   const room = getSubjectContext(inquiry.rooms, name);
   const { subject } = room;
@@ -115,15 +115,15 @@ async function begin(inquiry: Inquiry, question: Question): Promise<Asked> {
     ...{ intent, quorum, brokenElsewhere, notChecked: picture.unknown },
     ticket: ticketId(name, Math.floor(Date.now() / 1000)),
     pictures: [picture.evidence],
-    queries: await askAll(inquiry, name, subject.firstLooks?.(about, seen) ?? []),
+    queries: await runQueries(inquiry, name, subject.firstLooks?.(about, seen) ?? []),
     ...{ board: [], transcript: null, usd: 0 },
   };
 }
 
-const askAll = (inquiry: Inquiry, subject: string, calls: readonly Call[]): Promise<Evidence[]> =>
+const runQueries = (inquiry: Inquiry, subject: string, calls: readonly Call[]): Promise<Evidence[]> =>
   Promise.all(calls.slice(0, MAX_CALLS_PER_QUERY).map((call) => inquiry.look(subject, call)));
 
-async function think(asked: Asked, turn: number): Promise<ReasonerResult> {
+async function think(asked: QuestionState, turn: number): Promise<ReasonerResult> {
   const evidence = [...asked.pictures, ...asked.queries];
   const thought = await asked.inquiry.think(buildReasonerInput(asked, { turn, evidence }));
   const known = new Set(evidence.map(({ id }) => id));
@@ -133,20 +133,20 @@ async function think(asked: Asked, turn: number): Promise<ReasonerResult> {
   return thought;
 }
 
-async function goOn(asked: Asked, step: NextStep): Promise<void> {
+async function goOn(asked: QuestionState, step: NextStep): Promise<void> {
   const { inquiry, question, room, queries } = asked;
   const before = new Set(queries.flatMap(({ call }) => (call ? [callBytes(call)] : [])));
   const calls = step.kind === 'look' ? step.calls : [];
   if (step.kind === 'wait') await pause(Math.min(step.forMs, LONGEST_WAIT_MS));
   // Repeating the same queries is only useful after some time has passed.
   else if (calls.every((call) => before.has(callBytes(call)))) await pause(room.watch.sampleMs);
-  queries.push(...(await askAll(inquiry, question.subject, calls)));
+  queries.push(...(await runQueries(inquiry, question.subject, calls)));
   asked.picture = await inquiry.lookAtPicture(question.subject);
   asked.pictures.push(asked.picture.evidence);
 }
 
 function buildReasonerInput(
-  { ticket, question, about, picture, board, transcript, quorum }: Asked,
+  { ticket, question, about, picture, board, transcript, quorum }: QuestionState,
   { turn, evidence }: { readonly turn: number; readonly evidence: readonly Evidence[] },
 ): ReasonerInput {
   const at = instant(Date.now());
@@ -155,7 +155,7 @@ function buildReasonerInput(
     picture: { evidence: picture.evidence.id, lines: picture.lines },
     ...{ expected: picture.expected, others: [], board, evidence, proposals: [], refusals: [] },
     hints: [
-      { by: question.by, text: `${question.text} ${ONLY_ASKED}`, at },
+      { by: question.by, text: `${question.text} ${QUESTION_ONLY_NOTE}`, at },
       ...(quorum ? [{ by: 'the quorum check', text: describeDisruption(quorum), at }] : []),
     ],
     left: { ...LEFT, turns: MOST_TURNS - turn + KEPT_TURNS },
@@ -163,4 +163,4 @@ function buildReasonerInput(
   };
 }
 
-const ONLY_ASKED = '(This is a question. Nothing will be repaired: end with `escalate`, whose words are the answer.)';
+const QUESTION_ONLY_NOTE = '(This is a question. Nothing will be repaired: end with `escalate`, whose words are the answer.)';

@@ -1,7 +1,7 @@
 import { MedicError } from '../../src/domain/errors.js';
 import type { ProfileName } from '../../src/domain/profile.js';
 import { busyWords, isTooSlowFor, readScheduled, slowdownOf } from '../../src/host/slowdown.js';
-import { askHealth } from '../worker/ask-worker.js';
+import { fetchWorkerHealth } from '../worker/ask-worker.js';
 import type { Say } from './demo-lines.js';
 
 export interface WantedProfile {
@@ -47,9 +47,9 @@ export async function orTooBusy<T>(work: Promise<T>, slowdown = () => slowdownOf
   }
 }
 
-const ASK_MS = 5_000;
+const POLL_INTERVAL_MS = 5_000;
 /** Number of consecutive busy polls before warning. Start-up alone keeps a small machine busy for a while. */
-const ASKED_BEFORE_SAID = 6;
+const BUSY_POLLS_BEFORE_WARNING = 6;
 
 /**
  * Prints one message when the worker finds the machine too busy for reliable health checks, and one when it recovers.
@@ -57,11 +57,11 @@ const ASKED_BEFORE_SAID = 6;
 export function tellWhenBusy({ metricsUrl }: { readonly metricsUrl: string }, say: Say): void {
   let times = 0;
   const ask = async () => {
-    const health = await askHealth(metricsUrl);
+    const health = await fetchWorkerHealth(metricsUrl);
     if (!health) return;
-    if (!health.busy && times >= ASKED_BEFORE_SAID) say('busy', 'no longer: everything is judged again');
+    if (!health.busy && times >= BUSY_POLLS_BEFORE_WARNING) say('busy', 'no longer: everything is judged again');
     times = health.busy ? times + 1 : 0;
-    if (times === ASKED_BEFORE_SAID) say('busy', `${health.busy}. What may only be late is not judged meanwhile`);
+    if (times === BUSY_POLLS_BEFORE_WARNING) say('busy', `${health.busy}. What may only be late is not judged meanwhile`);
   };
-  setInterval(() => void ask(), ASK_MS).unref();
+  setInterval(() => void ask(), POLL_INTERVAL_MS).unref();
 }

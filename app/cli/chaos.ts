@@ -126,7 +126,7 @@ const noteOf = ({ skipped, note }: MatrixRow): string => (skipped === null ? not
 /**
  * Implements `medic chaos confirm|truth|heal ID`. `truth` exits with 3 if the fault is present or its state is unknown.
  */
-export async function askInjection(
+export async function runInjectionCommand(
   verb: 'confirm' | 'truth' | 'heal',
   id: string,
   { home, json }: ChaosOptions,

@@ -67,7 +67,7 @@ const isAboutThePlan = (error: unknown): error is MedicError =>
 
 /** Handles one typed key. Returns an exit code, or `null` if no response was sent yet. */
 async function carryOut(typed: string, { view, actions, dialogue, screen }: Conversation): Promise<number | null> {
-  const ask = (what: string) => askWords(what, { dialogue, screen });
+  const ask = (what: string) => promptForText(what, { dialogue, screen });
   const [key = '', argument = ''] = typed.split(/\s+/, 2);
   switch (key) {
     case 'a': {
@@ -101,7 +101,7 @@ async function carryOut(typed: string, { view, actions, dialogue, screen }: Conv
 }
 
 /** Prompts for text. Returns `null` for empty input, which cancels the action. */
-async function askWords(
+async function promptForText(
   what: string,
   { dialogue, screen }: Pick<Conversation, 'dialogue' | 'screen'>,
 ): Promise<string | null> {

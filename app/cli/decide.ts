@@ -43,7 +43,7 @@ export const runDecideCommand = (
  * Implements `medic approve T` and `medic deny T`. Sends the decision if a reason is given. Otherwise shows the
  * interactive card, on a terminal.
  */
-export function answerOrAsk(
+export function decideOrPrompt(
   answer: 'approve' | 'deny',
   text: string,
   options: DecideOptions & { readonly reason?: string; readonly print?: boolean },

@@ -14,7 +14,7 @@ import { loadMedic, type MedicConfig } from '../config/medic.js';
 import { type RunningInstance, readInstance } from '../instance/process/instance.js';
 import { temporalCli } from '../instance/temporal-cli/provide.js';
 import { workflowBundlePath } from '../replay/replay.js';
-import { askHealth } from '../worker/ask-worker.js';
+import { fetchWorkerHealth } from '../worker/ask-worker.js';
 import { configFile } from './config-file.js';
 import { approvalFindings } from './doctor/approvals.js';
 import { installationFindings } from './doctor/installation.js';
@@ -68,7 +68,7 @@ export async function doctor(options: DoctorOptions & EntranceOptions, screen: S
     ...(await policyFindings(read.config, known)),
     ...(await playbookFindings(read.config)),
     ...(await installationFindings({ home, config: read.config, files, env: process.env, reach })),
-    ...(model === undefined ? [] : [await askModel(home, model)]),
+    ...(model === undefined ? [] : [await runModelCheck(home, model)]),
     ...(await subjectFindings(read.config.subjects, reach)),
     ...(reach === 'files' ? [] : await runningChecks(home)),
   ];
@@ -83,7 +83,7 @@ export async function doctor(options: DoctorOptions & EntranceOptions, screen: S
 }
 
 /** Imports the model check lazily, because the API's SDK takes half a second to load. */
-async function askModel(home: string, model: string | true): Promise<Finding> {
+async function runModelCheck(home: string, model: string | true): Promise<Finding> {
   const { modelFinding } = await import('./doctor/model.js');
   return modelFinding(home, model === true ? null : model);
 }
@@ -250,7 +250,7 @@ async function reachTemporal(instance: Place): Promise<string> {
 }
 
 async function workerFinding({ ports }: RunningInstance): Promise<Finding> {
-  const health = await askHealth(`http://127.0.0.1:${ports.metrics}`);
+  const health = await fetchWorkerHealth(`http://127.0.0.1:${ports.metrics}`);
   if (!health) return unreachable('worker', `nothing that is well answers on port ${ports.metrics}`);
   if (!health.busy) return ok('worker', 'judges everything');
   return { check: 'worker', state: 'busy', seen: `${health.busy}. What may only be late is not judged meanwhile` };

@@ -18,7 +18,7 @@ export async function down({ home }: { readonly home: string }, screen: Screen):
   }
   const who = `the Medic on ${home} (pid ${holder.pid}, since ${holder.since})`;
   const parts = partsOf(home);
-  askToEnd(holder.pid, who);
+  sendSigterm(holder.pid, who);
   for (const began = performance.now(); isAlive(holder); await pause(POLL_MS))
     if (performance.now() - began > ENDED_WITHIN_MS)
       throw new MedicError(
@@ -40,7 +40,7 @@ function partsOf(home: string): string[] {
   }
 }
 
-function askToEnd(pid: number, who: string): void {
+function sendSigterm(pid: number, who: string): void {
   try {
     process.kill(pid, 'SIGTERM');
   } catch (error) {

@@ -6,7 +6,7 @@ import { contentFiles } from '../config/content.js';
 import { loadArchivedTurns } from '../replay/recorded-thoughts.js';
 import type { WorkerSettings } from '../worker/settings.js';
 
-type Asked = WorkerSettings['reasoner'];
+type ReasonerSetting = WorkerSettings['reasoner'];
 type Env = Readonly<Record<string, string | undefined>>;
 
 /**
@@ -14,7 +14,7 @@ type Env = Readonly<Record<string, string | undefined>>;
  *
  * @throws MedicError `MEDIC_MODEL_KEY_MISSING`, `MEDIC_MODEL_UNKNOWN`, `MEDIC_TICKET_UNKNOWN`, `MEDIC_CONFIG_*`
  */
-export async function checkReasoner(asked: Asked, { env, home }: { env: Env; home: string }): Promise<void> {
+export async function checkReasoner(asked: ReasonerSetting, { env, home }: { env: Env; home: string }): Promise<void> {
   if (asked.kind === 'recorded') await loadArchivedTurns(createArchive({ home: resolve(home) }), asked.ticket);
   if (asked.kind !== 'claude') return;
   if (!env.ANTHROPIC_API_KEY) throw new MedicError('MEDIC_MODEL_KEY_MISSING', 'ANTHROPIC_API_KEY is not set');
@@ -27,7 +27,7 @@ export async function checkReasoner(asked: Asked, { env, home }: { env: Env; hom
 }
 
 /** `rules (no ANTHROPIC_API_KEY)`, `claude`, `recorded tikv/1` */
-export function reasonerWords(asked: Asked, env: Env): string {
+export function reasonerWords(asked: ReasonerSetting, env: Env): string {
   switch (asked.kind) {
     case 'rules':
       return `rules (${env.ANTHROPIC_API_KEY ? 'asked for' : 'no ANTHROPIC_API_KEY'})`;

@@ -35,7 +35,7 @@ interface WatchedSubject extends Partial<Coverage> {
 type Source = 'temporal' | 'archive';
 type NeedySummary = Pick<TicketStatus, 'ticket' | 'phase' | 'symptom' | 'waitsFor'>;
 
-interface Asked {
+interface StatusTableOptions {
   /** The home directory as the user typed it. */
   readonly home: string;
   /** Epoch ms. */
@@ -48,7 +48,7 @@ const UNWATCHED_MS = 60_000;
 const SHOWN_TICKETS = 8;
 
 /** Builds the `medic status` table, which fits on one screen. */
-export const statusTable = (seen: MedicStatus, asked: Asked): Table => ({
+export const statusTable = (seen: MedicStatus, asked: StatusTableOptions): Table => ({
   heads: ['WHAT', 'STATE'],
   rows: [
     ['medic', medicWords(seen, asked)],
@@ -69,7 +69,7 @@ export const statusTable = (seen: MedicStatus, asked: Asked): Table => ({
   ],
 });
 
-function medicWords({ medic }: MedicStatus, { home, now }: Asked): string {
+function medicWords({ medic }: MedicStatus, { home, now }: StatusTableOptions): string {
   if (!medic) return `does not run; start it with ${typedCommand('up', home)}`;
   const since = `pid ${medic.pid}, since ${medic.since} (${age(now - Date.parse(medic.since))})`;
   return medic.isUp ? `runs, ${since}` : `is coming up, ${since}`;
@@ -107,7 +107,7 @@ function frozenWords(frozen: MedicStatus['frozen']): string {
   return frozen.map(({ subject, by, reason }) => `${subject}, by ${by}: ${reason}`).join('; ') || 'no';
 }
 
-function ticketWords({ open, needSomebody, from }: MedicStatus['tickets'], { home }: Asked): string {
+function ticketWords({ open, needSomebody, from }: MedicStatus['tickets'], { home }: StatusTableOptions): string {
   const source = from === 'archive' ? ', by the archive alone' : '';
   if (open === 0) return `none open${source}`;
   const needy = needSomebody.length;

@@ -11,7 +11,7 @@ import { type NamedDispatcher, readDispatchersWithHolds } from '../client/desk-s
 import { createTicketRepository } from '../client/ticket-book.js';
 import type { Watcher } from '../client/watchers.js';
 import { holderOf, type RunningInstance, readInstance } from '../instance/process/instance.js';
-import { askHealth, askLists } from '../worker/ask-worker.js';
+import { fetchWorkerHealth, fetchWorkerLists } from '../worker/ask-worker.js';
 import { EXIT } from './exit-codes.js';
 import { standaloneLabDir } from './lab-dir.js';
 import { printJson, type Screen } from './screen.js';
@@ -39,9 +39,9 @@ async function collectStatus(home: string): Promise<MedicStatus> {
   const holder = holderOf(home);
   const instance = holder ? instanceOn(home) : null;
   const [worker, labs] = await Promise.all([workerOf(instance), labsOf(home, instance)]);
-  const lists = worker && (await askLists(home, ['running', 'desks', 'watchers']));
+  const lists = worker && (await fetchWorkerLists(home, ['running', 'desks', 'watchers']));
   // Without a worker, every ticket query would wait until its timeout.
-  const live = lists ?? (instance && (await askTemporal(instance, home, worker !== null)));
+  const live = lists ?? (instance && (await queryTemporal(instance, home, worker !== null)));
   const { running, desks, watchers } = live ?? NO_LISTS;
   const subjects = watchers
     ? subjectsOf(watchers)
@@ -70,13 +70,13 @@ function instanceOn(home: string): RunningInstance | null {
 
 const metricsOf = ({ ports }: RunningInstance): string => `http://127.0.0.1:${ports.metrics}/metrics`;
 
-const workerOf = async (instance: RunningInstance | null) => instance && askHealth(metricsOf(instance));
+const workerOf = async (instance: RunningInstance | null) => instance && fetchWorkerHealth(metricsOf(instance));
 
 /**
  * Queries Temporal directly if no worker provides the lists. The client is imported lazily, because it takes a second
  * to load. Returns `null` if Temporal is not responding.
  */
-async function askTemporal(instance: RunningInstance, home: string, hasWorker: boolean) {
+async function queryTemporal(instance: RunningInstance, home: string, hasWorker: boolean) {
   const [{ connectClient }, { readWatchers }] = await Promise.all([
     import('../client/connection.js'),
     import('../client/watchers.js'),

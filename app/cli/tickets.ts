@@ -3,7 +3,7 @@ import { allSettled } from '../client/all-settled.js';
 import { readDispatchersWithHolds } from '../client/desk-states.js';
 import { countPollers } from '../client/pollers.js';
 import type { TicketRepository } from '../client/ticket-book.js';
-import { askLists } from '../worker/ask-worker.js';
+import { fetchWorkerLists } from '../worker/ask-worker.js';
 import { age } from './age.js';
 import { listDispatcherNotices } from './desk-remarks.js';
 import { EXIT } from './exit-codes.js';
@@ -21,7 +21,7 @@ export interface TicketsOptions {
 /** Implements `medic tickets`. Prints one row per open ticket. `--all` includes closed tickets. */
 export async function listTickets(options: TicketsOptions, screen: Screen): Promise<number> {
   const { home, all, json } = options;
-  const lists = all || json ? null : await askLists(home, ['running', 'desks']);
+  const lists = all || json ? null : await fetchWorkerLists(home, ['running', 'desks']);
   if (!lists) return listByTemporal(options, screen);
   const book = createArchiveRepository(home);
   await printTickets(await book.listOpen(lists.running), { ...options, book }, screen);

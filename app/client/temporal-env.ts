@@ -41,7 +41,7 @@ export interface TemporalSecurity {
 export function securityFor(address: string, env: Env): TemporalSecurity {
   if (address !== env.TEMPORAL_ADDRESS) return {};
   const apiKey = env.TEMPORAL_API_KEY;
-  const tls = tlsOf(env) ?? (isAsked(env.TEMPORAL_TLS) || apiKey ? true : undefined);
+  const tls = tlsOf(env) ?? (isTlsEnabled(env.TEMPORAL_TLS) || apiKey ? true : undefined);
   return { ...(tls === undefined ? {} : { tls }), ...(apiKey ? { apiKey } : {}) };
 }
 
@@ -65,7 +65,7 @@ const isExempt = (address: string, { no_grpc_proxy, no_proxy }: Env): boolean =>
     .map((host) => host.trim())
     .some((host) => host !== '' && address.replace(/:\d+$/, '').endsWith(host));
 
-function isAsked(tls: string | undefined): boolean {
+function isTlsEnabled(tls: string | undefined): boolean {
   if (!tls) return false;
   const isOn = switchOf(tls);
   if (isOn !== undefined) return isOn;

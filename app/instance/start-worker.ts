@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { compiledFile } from '../../src/util/package-root.js';
 import type { TemporalPlace } from '../client/temporal-env.js';
 import { contentFiles } from '../config/content.js';
-import { askHealth } from '../worker/ask-worker.js';
+import { fetchWorkerHealth } from '../worker/ask-worker.js';
 import { DEFAULT_WAITS, type WorkerSettings } from '../worker/settings.js';
 import { forgetStartError, startErrorIn } from '../worker/start-error.js';
 import type { FoundationOptions } from './foundation.js';
@@ -63,7 +63,7 @@ export async function startWorker(
     env,
     logFile: join(stage, 'logs', 'worker.log'),
   };
-  const isUp = async () => (await askHealth(`http://127.0.0.1:${settings.metricsPort}`)) !== null;
+  const isUp = async () => (await fetchWorkerHealth(`http://127.0.0.1:${settings.metricsPort}`)) !== null;
   forgetStartError(stage);
   try {
     await supervisor.start(worker, { isUp, port: settings.metricsPort, withinMs: WORKER_WITHIN_MS[settings.profile] });

@@ -11,28 +11,28 @@ const WITHIN_MS = 1_000;
  * Fetches the health report that a worker serves on its metrics port. Returns `null` if the worker is not responding or
  * is unhealthy.
  */
-export const askHealth = (metricsUrl: string): Promise<WellWorker | null> =>
-  ask<WellWorker>('/healthz', metricsUrl).catch(() => null);
+export const fetchWorkerHealth = (metricsUrl: string): Promise<WellWorker | null> =>
+  getJson<WellWorker>('/healthz', metricsUrl).catch(() => null);
 
 /**
  * Fetches the named lists from the worker that uses this home directory. Returns `null` if they are not available in
  * time, in which case the caller must query Temporal.
  */
-export async function askLists<Name extends keyof Lists>(
+export async function fetchWorkerLists<Name extends keyof Lists>(
   home: string,
   names: readonly Name[],
 ): Promise<Pick<Lists, Name> | null> {
   try {
     if (!holderOf(home)) return null;
     const { port, token } = JSON.parse(await readFile(listsFile(home), 'utf8')) as ListsAccess;
-    return await ask(`/${names.join()}`, `http://127.0.0.1:${port}`, { authorization: `Bearer ${token}` });
+    return await getJson(`/${names.join()}`, `http://127.0.0.1:${port}`, { authorization: `Bearer ${token}` });
   } catch {
     return null;
   }
 }
 
 /** Avoids `fetch`, whose first call in a process takes about 100 ms. */
-async function ask<T>(path: string, base: string, headers: OutgoingHttpHeaders = {}): Promise<T | null> {
+async function getJson<T>(path: string, base: string, headers: OutgoingHttpHeaders = {}): Promise<T | null> {
   const answer = await new Promise<IncomingMessage>((resolve, reject) => {
     get(new URL(path, base), { headers, agent: false, signal: AbortSignal.timeout(WITHIN_MS) }, resolve).on(
       'error',

@@ -14,7 +14,7 @@ import { type Known, withoutSecrets } from '../../src/domain/text/clean.js';
 import { jsonOf } from '../../src/domain/text/json.js';
 import type { Memory } from '../../src/subject/type.js';
 import { inTurns } from '../../src/util/in-turns.js';
-import type { Asked } from '../agents/errand.js';
+import type { AgentRunRequest } from '../agents/errand.js';
 import type { Letter } from '../intake/letter.js';
 
 /** The routing result that is returned to the sender. */
@@ -26,7 +26,7 @@ export interface Delivered {
 export interface RoutingDeps extends Known {
   /** Loads the agents. Called again for each incoming message. */
   readonly agents: () => Promise<readonly Agent[]>;
-  readonly start: (asked: Asked) => Promise<TicketId>;
+  readonly start: (asked: AgentRunRequest) => Promise<TicketId>;
   readonly hasEnded: (ticket: TicketId) => Promise<boolean>;
   /** Maps each topic to its ticket. */
   readonly tickets: Memory;
@@ -135,7 +135,7 @@ async function startOnce(deps: Deps, { seen, material, ...work }: Work): Promise
 }
 
 /** Placeholder agent for tickets that are waiting for an operator to route them. */
-const ROUTER: Asked['agent'] = {
+const ROUTER: AgentRunRequest['agent'] = {
   name: 'router',
   limits: { turns: 0, looks: 0, acts: 0, tokens: 0, usd: 0, wallMs: 0 },
 };

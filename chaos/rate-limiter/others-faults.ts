@@ -1,7 +1,7 @@
 import type { LimiterLab } from '../../lab/limiter/client.js';
 import type { Fault } from '../protocol.js';
 import { limiterFault } from './limiter-fault.js';
-import { askRedis } from './own-lab.js';
+import { runRedisCommand } from './own-lab.js';
 import { chooseNode } from './target.js';
 
 interface GuestHarm extends Pick<Fault, 'name' | 'describe' | 'rightEnd'> {
@@ -51,13 +51,13 @@ export const keysWithoutExpiry = limiterFault<null>({
   targets: 'redis',
   rightEnd: { kind: 'escalated', cause: 'keys-immortal' },
   plan: async (lab, wish) => ({ target: await chooseNode(lab, 'redis', wish), detail: null }),
-  inflict: (lab, { target }) => askRedis(lab, target, 'EVAL', WRITE, '0'),
+  inflict: (lab, { target }) => runRedisCommand(lab, target, 'EVAL', WRITE, '0'),
   async look(lab, { target }) {
     const isThere = await hasKeys(lab, target);
     return { isThere, words: `${isThere ? KEYS : 'no'} keys of ${target} belong to nobody` };
   },
-  undo: (lab, { target }) => askRedis(lab, target, 'EVAL', REMOVE, '0'),
+  undo: (lab, { target }) => runRedisCommand(lab, target, 'EVAL', REMOVE, '0'),
 });
 
 const hasKeys = async (lab: LimiterLab, server: string): Promise<boolean> =>
-  (await askRedis(lab, server, 'EXISTS', 'report:1'))[0] === '1';
+  (await runRedisCommand(lab, server, 'EXISTS', 'report:1'))[0] === '1';

@@ -17,7 +17,7 @@ const execute = promisify(execFile);
  * Runs a command on one of the lab's Redis servers and returns the reply, one line per element. Throws if the server is
  * not responding.
  */
-export async function askRedis(
+export async function runRedisCommand(
   lab: LimiterLab,
   server: string,
   ...words: readonly string[]

@@ -4,7 +4,7 @@ import type { LimiterLab } from '../../lab/limiter/client.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { Fault } from '../protocol.js';
 import { limiterFault, type Sight } from './limiter-fault.js';
-import { askRedis } from './own-lab.js';
+import { runRedisCommand } from './own-lab.js';
 import { chooseNode } from './target.js';
 
 interface ProcessHarm extends Pick<Fault, 'name' | 'describe' | 'rightEnd'> {
@@ -40,7 +40,7 @@ async function observeNode(lab: LimiterLab, target: string): Promise<Sight> {
 async function answers(lab: LimiterLab, target: string): Promise<boolean> {
   const node = lab.topology().nodes.find(({ name }) => name === target);
   if (node?.role === 'limiter') return (await askLimiter(node)) !== null;
-  return askRedis(lab, target, 'PING').then(
+  return runRedisCommand(lab, target, 'PING').then(
     ([answer]) => answer === 'PONG',
     () => false,
   );

@@ -1,6 +1,6 @@
 import type { Fault } from '../protocol.js';
 import { limiterFault } from './limiter-fault.js';
-import { askRedis } from './own-lab.js';
+import { runRedisCommand } from './own-lab.js';
 import { chooseNode } from './target.js';
 
 interface SettingHarm extends Pick<Fault, 'name' | 'describe'> {
@@ -15,15 +15,15 @@ const settingFault = ({ name, describe, setting, value }: SettingHarm) =>
     rightEnd: { kind: 'repaired', cause: 'setting-changed' },
     async plan(lab, wish) {
       const target = await chooseNode(lab, 'redis', wish);
-      const [, was = ''] = await askRedis(lab, target, 'CONFIG', 'GET', setting);
+      const [, was = ''] = await runRedisCommand(lab, target, 'CONFIG', 'GET', setting);
       return { target, detail: { was } };
     },
-    inflict: (lab, { target }) => askRedis(lab, target, 'CONFIG', 'SET', setting, value),
+    inflict: (lab, { target }) => runRedisCommand(lab, target, 'CONFIG', 'SET', setting, value),
     async look(lab, { target, detail }) {
-      const [, now = ''] = await askRedis(lab, target, 'CONFIG', 'GET', setting);
+      const [, now = ''] = await runRedisCommand(lab, target, 'CONFIG', 'GET', setting);
       return { isThere: now !== detail.was, words: `${setting} of ${target} is ${now}, and was ${detail.was}` };
     },
-    undo: (lab, { target, detail }) => askRedis(lab, target, 'CONFIG', 'SET', setting, detail.was),
+    undo: (lab, { target, detail }) => runRedisCommand(lab, target, 'CONFIG', 'SET', setting, detail.was),
   });
 
 export const redisReadonly = settingFault({

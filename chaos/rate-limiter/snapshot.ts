@@ -2,7 +2,7 @@ import { askLimiter } from '../../lab/limiter/ask.js';
 import type { LimiterLab } from '../../lab/limiter/client.js';
 import { readLive } from '../../lab/limiter/live.js';
 import { ofRole } from '../../lab/limiter/topology.js';
-import { askRedis } from './own-lab.js';
+import { runRedisCommand } from './own-lab.js';
 
 /** Redis settings that a fault or a repair might change. */
 const SETTINGS = ['maxmemory*', 'min-replicas*', 'maxclients', 'save', 'appendonly'];
@@ -15,7 +15,7 @@ export async function snapshotOf(lab: LimiterLab): Promise<string> {
   const nodes = (await lab.ps()).map(({ name, state }) => ({ name, state, options: lab.options(name) }));
   const servers = ofRole(lab.topology().nodes, 'redis');
   const settings = await Promise.all(servers.map(({ name }) => settingsOf(lab, name)));
-  const strangers = await Promise.all(servers.map(({ name }) => askRedis(lab, name, 'EXISTS', 'report:1')));
+  const strangers = await Promise.all(servers.map(({ name }) => runRedisCommand(lab, name, 'EXISTS', 'report:1')));
   const limiters = ofRole(lab.topology().nodes, 'limiter').filter(({ isSpare }) => !isSpare);
   const said = await Promise.all(limiters.map(askLimiter));
   const full = said.map((status) => status && status.cache.entries >= status.cache.capacity);
@@ -24,6 +24,6 @@ export async function snapshotOf(lab: LimiterLab): Promise<string> {
 
 /** Returns a server's settings, sorted because each Redis process lists them in a different order. */
 async function settingsOf(lab: LimiterLab, server: string): Promise<readonly string[]> {
-  const words = await askRedis(lab, server, 'CONFIG', 'GET', ...SETTINGS);
+  const words = await runRedisCommand(lab, server, 'CONFIG', 'GET', ...SETTINGS);
   return words.flatMap((word, at) => (at % 2 === 0 ? [`${word}: ${words[at + 1] ?? ''}`] : [])).sort();
 }

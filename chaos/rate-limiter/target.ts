@@ -2,7 +2,7 @@ import type { LimiterLab } from '../../lab/limiter/client.js';
 import type { LimiterRole } from '../../lab/limiter/topology.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { TargetSelector } from '../protocol.js';
-import { askRedis } from './own-lab.js';
+import { runRedisCommand } from './own-lab.js';
 
 /**
  * Chooses a running node with the given role. Unless a node is named, picks the primary for Redis, and the seeded or
@@ -26,6 +26,6 @@ async function nameOf(lab: LimiterLab, names: readonly string[], wish: TargetSel
 }
 
 async function primaryOf(lab: LimiterLab, names: readonly string[]): Promise<string | undefined> {
-  for (const name of names) if ((await askRedis(lab, name, 'ROLE'))[0] === 'master') return name;
+  for (const name of names) if ((await runRedisCommand(lab, name, 'ROLE'))[0] === 'master') return name;
   return undefined;
 }

@@ -86,7 +86,7 @@ const LOST = 0.3;
  * Number of test connections. A lost segment is retransmitted after 200 ms. Loss must be inbound, because a host that
  * drops its own outgoing packets notices and resends immediately.
  */
-const ASKED = 25;
+const PROBE_COUNT = 25;
 const AGAIN_MS = 150;
 
 export const packetLoss = hostFault({
@@ -101,11 +101,11 @@ export const packetLoss = hostFault({
     return { ...rulesHarm(node, [rule]), pair: [other, node] };
   },
   async measure(lab, { pair: [other, node] }) {
-    const tries = await Promise.all(Array.from({ length: ASKED }, () => connectMs(lab, other, node)));
+    const tries = await Promise.all(Array.from({ length: PROBE_COUNT }, () => connectMs(lab, other, node)));
     const late = tries.filter((ms) => ms === null || ms >= AGAIN_MS).length;
     return {
-      isThere: late >= 2 && late < ASKED,
-      words: `${late} of ${ASKED} connections from ${other} to ${node} are late`,
+      isThere: late >= 2 && late < PROBE_COUNT,
+      words: `${late} of ${PROBE_COUNT} connections from ${other} to ${node} are late`,
     };
   },
 });

@@ -21,7 +21,7 @@ export interface PdReply {
  *
  * @throws MedicError `MEDIC_CHAOS_TARGET` if no member responds.
  */
-export async function askPd({ pd }: LabTopology, { method = 'GET', path, body }: PdRequest): Promise<PdReply> {
+export async function requestPd({ pd }: LabTopology, { method = 'GET', path, body }: PdRequest): Promise<PdReply> {
   let last: PdReply | undefined;
   for (const { clientUrl } of pd) {
     const answer = await fetch(`${clientUrl}/pd/api/v1${path}`, {
@@ -42,7 +42,7 @@ export async function askPd({ pd }: LabTopology, { method = 'GET', path, body }:
  * @throws MedicError `MEDIC_CHAOS_TARGET` with PD's response if the status is not 200.
  */
 export async function readPd<T>(topology: LabTopology, path: string): Promise<T> {
-  const { status, text } = await askPd(topology, { path });
+  const { status, text } = await requestPd(topology, { path });
   if (status === 200) return JSON.parse(text) as T;
   throw new MedicError('MEDIC_CHAOS_TARGET', `PD answers GET ${path} with ${status} ${text.trim()}`);
 }
@@ -53,7 +53,7 @@ export async function readPd<T>(topology: LabTopology, path: string): Promise<T>
  * @throws MedicError `MEDIC_CHAOS_TARGET` with PD's response if PD rejects it.
  */
 export async function orderPd(topology: LabTopology, request: PdRequest): Promise<void> {
-  const { status, text } = await askPd(topology, request);
+  const { status, text } = await requestPd(topology, request);
   if (status >= 200 && status < 300) return;
   const { method, path } = request;
   throw new MedicError('MEDIC_CHAOS_TARGET', `PD answers ${method} ${path} with ${status} ${text.trim()}`);

@@ -18,7 +18,7 @@ export async function snapshotOf(lab: Lab): Promise<string> {
   const hosts = lab.hosts ? await Promise.all(nodes.map(({ name }) => onHost(lab, name, HOST_STATE))) : [];
   const asked = Object.entries(FACTS);
   for (const { clientUrl } of lab.topology().pd) {
-    const facts = await Promise.all(asked.map(([path, pick]) => ask(`${clientUrl}${path}`, pick)));
+    const facts = await Promise.all(asked.map(([path, pick]) => fetchFields(`${clientUrl}${path}`, pick)));
     if (facts.every((fact) => fact !== undefined))
       return JSON.stringify({ nodes: nodes.map(plainNode), hosts, facts }, null, 1);
   }
@@ -87,7 +87,7 @@ const FACTS: Readonly<Record<string, Pick>> = {
   '/pd/api/v1/config/replicate': (config: unknown) => config,
 };
 
-async function ask(url: string, pick: Pick): Promise<unknown> {
+async function fetchFields(url: string, pick: Pick): Promise<unknown> {
   try {
     const response = await fetch(url, { signal: AbortSignal.timeout(REQUEST_MS) });
     return response.ok ? pick((await response.json()) as never) : undefined;

@@ -1,15 +1,15 @@
 import type { DeployRule } from '../domain/agents/deploy-rule.js';
 import type { ToolsConfig, WebTool } from './tools.js';
 
-interface Asked {
+interface ToolsLookupConfig {
   readonly tools?: ToolsConfig;
   readonly subjects: readonly { readonly name: string; readonly tools?: ToolsConfig }[];
 }
 
 /** Returns the Prometheus for a subject: its own, or else the global one. */
-export const prometheusOf = ({ tools, subjects }: Asked, subject: string | undefined): WebTool | undefined =>
+export const prometheusOf = ({ tools, subjects }: ToolsLookupConfig, subject: string | undefined): WebTool | undefined =>
   subjects.find(({ name }) => name === subject)?.tools?.prometheus ?? tools?.prometheus;
 
 /** Returns the deploy rules that have a Prometheus to measure them. */
-export const measuredDeploys = (config: Asked & { readonly deploys?: readonly DeployRule[] }): readonly DeployRule[] =>
+export const measuredDeploys = (config: ToolsLookupConfig & { readonly deploys?: readonly DeployRule[] }): readonly DeployRule[] =>
   (config.deploys ?? []).filter(({ subject }) => prometheusOf(config, subject) !== undefined);

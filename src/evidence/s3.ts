@@ -50,7 +50,7 @@ export function openBucket({ bucket, prefix, endpoint, region, pageSize }: Bucke
   const pathOf = (name: string) => `${prefix}${name}`.split('/').map(encodeURIComponent).join('/');
 
   /** Sends a request. Returns the response if its status is listed in `answers`, and throws otherwise. */
-  async function ask(name: string, { path = pathOf(name), answers, ...request }: Ask): Promise<Answer> {
+  async function ask(name: string, { path = pathOf(name), answers, ...request }: S3Request): Promise<Answer> {
     const url = `${endpoint}/${bucket}/${path}`;
     const answer = await insist(() => send(url, request)).catch((error: Error) => {
       throw error instanceof MedicError ? error : unreachable(placeOf(name), causeOf(error));
@@ -59,7 +59,7 @@ export function openBucket({ bucket, prefix, endpoint, region, pageSize }: Bucke
     throw refused(placeOf(name), answer);
   }
 
-  async function send(url: string, { method = 'GET', body, headers }: Omit<Ask, 'path' | 'answers'>): Promise<Answer> {
+  async function send(url: string, { method = 'GET', body, headers }: Omit<S3Request, 'path' | 'answers'>): Promise<Answer> {
     const signer = new AwsClient({ ...keysIn(env), service: 's3', region });
     const signed = await signer.sign(url, { method, ...(headers && { headers }), ...(body !== undefined && { body }) });
     const signal = AbortSignal.timeout(ANSWER_MS);
@@ -105,7 +105,7 @@ export function openBucket({ bucket, prefix, endpoint, region, pageSize }: Bucke
   return objects;
 }
 
-interface Ask {
+interface S3Request {
   readonly method?: 'GET' | 'HEAD' | 'PUT';
   readonly body?: string | Uint8Array;
   readonly headers?: Readonly<Record<string, string>>;

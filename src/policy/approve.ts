@@ -23,19 +23,19 @@ export interface ApprovalInput {
 export function approve(input: ApprovalInput): PolicyDecision {
   const { step, playbook, autonomy, policy, preApproval, unreadable } = input;
   const name = approvedAs(step.action);
-  if (name === null) return ask('it is no action of the catalogue, so no policy row pre-approves it');
+  if (name === null) return requireApproval('it is no action of the catalogue, so no policy row pre-approves it');
   if (!playbook && !input.scope.actions.includes(name)) {
-    return ask(`${name} is not in the scope of ${input.scope.agent}`, 'MEDIC_POLICY_SCOPE');
+    return requireApproval(`${name} is not in the scope of ${input.scope.agent}`, 'MEDIC_POLICY_SCOPE');
   }
-  if (autonomy !== 'playbooks') return ask('this subject runs only what a person approved');
-  if (!preApproval) return ask(`policy ${policy.environment} does not pre-approve ${name} for ${input.scope.agent}`);
+  if (autonomy !== 'playbooks') return requireApproval('this subject runs only what a person approved');
+  if (!preApproval) return requireApproval(`policy ${policy.environment} does not pre-approve ${name} for ${input.scope.agent}`);
   if (playbook && !(preApproval.sha256 && playbook.startsWith(preApproval.sha256))) {
     const approved = preApproval.sha256?.slice(0, 12) ?? 'no version of it';
-    return ask(`the playbook ${name} is ${playbook.slice(0, 12)} now; policy pre-approves ${approved}`);
+    return requireApproval(`the playbook ${name} is ${playbook.slice(0, 12)} now; policy pre-approves ${approved}`);
   }
-  if (input.askFirst) return ask(input.askFirst);
+  if (input.askFirst) return requireApproval(input.askFirst);
   if (unreadable && preApproval.evenIfUnreadable !== true) {
-    return ask(`policy pre-approves ${name} only while the cluster state can be read: ${unreadable}`);
+    return requireApproval(`policy pre-approves ${name} only while the cluster state can be read: ${unreadable}`);
   }
   return withinRate(input, preApproval);
 }
@@ -43,7 +43,7 @@ export function approve(input: ApprovalInput): PolicyDecision {
 function withinRate({ step, policy, recentActs }: ApprovalInput, { action, max }: PreApproval): PolicyDecision {
   const rate = `${max.times} per target in ${inWords(max.withinMs)}`;
   if (recentActs >= max.times) {
-    return ask(`${action} ran ${recentActs} times on ${step.target} already; policy allows ${rate}`);
+    return requireApproval(`${action} ran ${recentActs} times on ${step.target} already; policy allows ${rate}`);
   }
   const reason = `policy ${policy.environment} pre-approves ${action} (number ${recentActs + 1} of ${rate})`;
   return { kind: 'pre-approved', reason };
@@ -60,7 +60,7 @@ function inWords(ms: number): string {
   return unit ? `${ms / unit[0]} ${unit[1]}` : `${ms} ms`;
 }
 
-const ask = (reason: string, code?: ErrorCode): PolicyDecision => ({
+const requireApproval = (reason: string, code?: ErrorCode): PolicyDecision => ({
   kind: 'needs-approval',
   reason,
   ...(code ? { code } : {}),

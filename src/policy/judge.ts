@@ -21,7 +21,7 @@ import { describePart } from './display.js';
 import { liesWithin } from './impaired.js';
 import { inOwnNames } from './names.js';
 import type { Autonomy, PolicyFile, Rate } from './policy-file.js';
-import { askQuorum, whyUnreadable } from './quorum.js';
+import { checkQuorum, whyUnreadable } from './quorum.js';
 import type { QuorumState } from './quorum-picture.js';
 import { reachOf } from './reach.js';
 import { type CommandClass, type Influence, UNKNOWN_MUTATION } from './row.js';
@@ -131,7 +131,7 @@ function rule(found: Classification, influence: Influence, input: StepPolicyInpu
     refused(found) ??
     reads(found) ??
     outOfPhase(input) ??
-    asked(found.worst) ??
+    checkRestrictedQuery(found.worst) ??
     precondition(found.worst, input) ??
     (isRestorative(found.worst) ? null : quorum(found.worst, influence, input)) ??
     tooWide(influence, input) ??
@@ -170,7 +170,7 @@ function outOfPhase({ phase }: StepPolicyInput): PolicyDecision | null {
 }
 
 /** Requires approval for a restricted query. A query changes nothing, so the cluster state is irrelevant to it. */
-const asked = (verdict: CommandClass): PolicyDecision | null =>
+const checkRestrictedQuery = (verdict: CommandClass): PolicyDecision | null =>
   verdict.kind === 'mutate' && verdict.query
     ? { kind: 'needs-approval', reason: `a query that needs approval: ${verdict.query}` }
     : null;
@@ -196,14 +196,14 @@ const isRestorative = (verdict: CommandClass): boolean =>
  */
 function quorum(verdict: CommandClass, assumed: Influence, input: StepPolicyInput): PolicyDecision | null {
   const declared = verdict.kind === 'mutate' ? verdict.influence : assumed;
-  const answer = ask(declared, input);
+  const answer = checkInfluenceQuorum(declared, input);
   if (answer.kind === 'broken') return say('forbidden', 'MEDIC_POLICY_QUORUM', answer.reason);
   const wide = declared.takesAway.find((target) => !liesWithin(target, input.cause.target, input.quorum));
   if (wide) {
     const reason = `it takes away ${wide}, which does not lie within ${input.cause.target}`;
     return say('forbidden', 'MEDIC_POLICY_SCOPE', reason);
   }
-  const worse = answer.kind === 'holds' ? ask(assumed, input) : answer;
+  const worse = answer.kind === 'holds' ? checkInfluenceQuorum(assumed, input) : answer;
   if (worse.kind === 'holds') return null;
   const why = assumed.anything
     ? `only the run decides what it acts on, so it may be any member: ${worse.reason}`
@@ -211,8 +211,8 @@ function quorum(verdict: CommandClass, assumed: Influence, input: StepPolicyInpu
   return say('unproven', 'MEDIC_POLICY_UNPROVEN', why);
 }
 
-const ask = (influence: Influence, { quorum: picture, now, maxPictureAgeMs }: StepPolicyInput) =>
-  askQuorum({ picture, influence, now, maxPictureAgeMs });
+const checkInfluenceQuorum = (influence: Influence, { quorum: picture, now, maxPictureAgeMs }: StepPolicyInput) =>
+  checkQuorum({ picture, influence, now, maxPictureAgeMs });
 
 function tooWide({ touches }: Influence, { cause, quorum: picture }: StepPolicyInput): PolicyDecision | null {
   const wide = touches.find((target) => !liesWithin(target, cause.target, picture));

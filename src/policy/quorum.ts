@@ -24,7 +24,7 @@ export type QuorumAnswer = { readonly kind: 'holds' | 'broken' | 'unproven'; rea
  *
  * @returns The result. For `broken`, the reason is a counter-example for the refusal message.
  */
-export function askQuorum(question: QuorumQuestion): QuorumAnswer {
+export function checkQuorum(question: QuorumQuestion): QuorumAnswer {
   const { picture, influence } = question;
   const unreadable = whyUnreadable(question);
   if (unreadable) return { kind: 'unproven', reason: unreadable };

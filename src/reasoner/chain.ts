@@ -58,7 +58,7 @@ function whyNothingMayBePaid({ left }: ReasonerInput): string | null {
   return left.usd <= 0 ? "the ticket's limit of money is reached" : null;
 }
 
-interface Asking {
+interface ReasonerRequest {
   readonly digest: ReasonerInput;
   readonly tools: ReasonerTools;
 }
@@ -70,7 +70,7 @@ type Outcome =
   /** The budget allows no model to be called. */
   | { readonly kind: 'unpaid'; readonly why: string };
 
-async function tryModel(deps: ChainDeps, model: Reasoner, { digest, tools }: Asking): Promise<Outcome> {
+async function tryModel(deps: ChainDeps, model: Reasoner, { digest, tools }: ReasonerRequest): Promise<Outcome> {
   const { attempt } = tools;
   const skipped = whySkipped(deps, model, attempt);
   if (skipped) return { kind: 'passed', why: skipped };
@@ -103,7 +103,7 @@ function whySkipped({ triesEach, resting, now }: ChainDeps, { name }: Reasoner, 
   return rest && own.length === 0 && rest.untilMs > now() ? `${name} rests after failures: ${rest.words}` : null;
 }
 
-async function byRules(rules: Reasoner, { digest, tools, why }: Asking & { readonly why: string }): Promise<ReasonerResult> {
+async function byRules(rules: Reasoner, { digest, tools, why }: ReasonerRequest & { readonly why: string }): Promise<ReasonerResult> {
   const thought = await rules.reason(digest, tools);
   const { calls } = tools.attempt;
   const paid = calls.length > 0 ? { calls, usage: usageOf(calls) } : {};

@@ -17,7 +17,7 @@ export interface Places {
 }
 
 /** Returns the distinct full hashes of the running revisions. Rejects with a human-readable message. */
-export async function askRunning(source: SourceSettings, { host, git }: Places): Promise<readonly string[]> {
+export async function fetchRunningRevisions(source: SourceSettings, { host, git }: Places): Promise<readonly string[]> {
   const { running } = source;
   if (running === undefined) return [await newestCommit(source, git)];
   const said = await output(host, running);
@@ -51,7 +51,7 @@ async function commitsOf(names: readonly string[], git: Host): Promise<ReadonlyM
 }
 
 /** Lists the configuration and schema files that differ between two revisions. Rejects like `askRunning`. */
-export async function askChanged(
+export async function fetchChangedFiles(
   source: Pick<SourceSettings, 'within' | 'configuration' | 'schema'>,
   [from, to]: readonly [string, string],
   git: Host,
@@ -65,10 +65,10 @@ export async function askChanged(
 }
 
 /** Returns the commit that HEAD points to. Rejects like `askRunning`. */
-export const askHead = async (git: Host): Promise<string> => (await output(git, 'git rev-parse HEAD')).trim();
+export const fetchHeadCommit = async (git: Host): Promise<string> => (await output(git, 'git rev-parse HEAD')).trim();
 
 /** Lists the configured paths that do not exist in a revision. Rejects like `askRunning`. */
-export async function askMissing(source: SourceSettings, revision: string, git: Host): Promise<readonly string[]> {
+export async function fetchMissingPaths(source: SourceSettings, revision: string, git: Host): Promise<readonly string[]> {
   const paths = [...source.configuration, ...source.schema];
   const there = await Promise.all(
     paths.map((path) => output(git, `git ls-tree --name-only ${revision} -- ${pathsOf(source, [path])}`)),

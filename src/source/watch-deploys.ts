@@ -5,7 +5,7 @@ import type { SourceSettings } from '../subject/settings.js';
 import type { Memory } from '../subject/type.js';
 import { type Deploy, noteDeploys } from './deploy.js';
 import { type Changed, changeOf, type Deployed } from './deployed.js';
-import { askChanged, askRunning, type Places } from './revisions.js';
+import { fetchChangedFiles, fetchRunningRevisions, type Places } from './revisions.js';
 
 export interface WatchDeploysOptions {
   readonly source: SourceSettings;
@@ -48,7 +48,7 @@ export async function watchDeploys(options: WatchDeploysOptions): Promise<Deploy
 
   const ask = async (): Promise<void> => {
     askedAt = now();
-    running = await askRunning(source, places).then(
+    running = await fetchRunningRevisions(source, places).then(
       (revisions) => known(revisions, seen(options)),
       (error: Error) => gap(error.message, seen(options)),
     );
@@ -93,7 +93,7 @@ function comparing({ source, places, provenMs }: WatchDeploysOptions) {
     const pair = change ? ([change.good.revision, change.now.revision] as const) : null;
     const of = pair?.join(' ') ?? '';
     if (of !== told.of)
-      told = { of, changed: pair ? askChanged(source, pair, places.git).catch(() => null) : Promise.resolve(null) };
+      told = { of, changed: pair ? fetchChangedFiles(source, pair, places.git).catch(() => null) : Promise.resolve(null) };
     return told.changed;
   };
 }

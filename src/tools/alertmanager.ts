@@ -4,14 +4,14 @@ import type { HttpCall } from '../domain/diagnosis/query.js';
 import { counted } from '../domain/render/story.js';
 import { READ } from '../policy/row.js';
 import type { Tool } from './tool.js';
-import { addressIn, askWeb, strange } from './web.js';
+import { addressIn, requestWebTool, strange } from './web.js';
 
 export const ALERTMANAGER = 'alertmanager';
 
 const READS = /^\/api\/v2\/(alerts|alerts\/groups|silences|status|receivers)$/;
 
 /** Query for the alerts that are currently firing, including silenced ones. */
-export const askAlerts: HttpCall = {
+export const ALERTS_QUERY: HttpCall = {
   kind: 'http',
   api: ALERTMANAGER,
   method: 'GET',
@@ -26,8 +26,8 @@ export const createAlertmanager = (settings: WebTool, env: NodeJS.ProcessEnv): T
   name: ALERTMANAGER,
   endpoint: new URL(settings.url).host,
   reads: [{ api: ALERTMANAGER, method: 'GET', path: READS, classify: () => READ }],
-  first: [askAlerts.path],
-  ask: ({ path }, signal) => askWeb(settings, env, { path, signal }),
+  first: [ALERTS_QUERY.path],
+  ask: ({ path }, signal) => requestWebTool(settings, env, { path, signal }),
   describe: (_, body) => {
     const alerts = alertsIn(body);
     if (alerts === null) return null;
@@ -43,13 +43,13 @@ export const createAlertmanager = (settings: WebTool, env: NodeJS.ProcessEnv): T
   condense: (_, body) => alertsIn(body)?.map(tellAlert).join('\n') ?? null,
   seenAt: () => addressIn(settings.see ?? settings.url, '/#/alerts'),
   async examine() {
-    const answer = await askWeb(settings, env, askAlerts);
+    const answer = await requestWebTool(settings, env, ALERTS_QUERY);
     if (answer.failure) throw new Error(answer.failure);
     const alerts = alertsIn(answer.body);
     if (alerts === null) throw new Error(strange('an Alertmanager', answer));
     return `${settings.url}, ${counted(alerts.length, 'alert')}`;
   },
-  usage: () => `\`${ALERTMANAGER}\` knows the alerts of the team: GET ${askAlerts.path}, or GET /api/v2/silences.`,
+  usage: () => `\`${ALERTMANAGER}\` knows the alerts of the team: GET ${ALERTS_QUERY.path}, or GET /api/v2/silences.`,
   close: async () => {},
 });
 

@@ -44,7 +44,7 @@ function knowing(subject: Subject<unknown>, { tools, toolOf }: Known): Subject<u
     rules: withSigns(subject, names),
     rulesVersion: `${subject.rulesVersion} ${RULES_VERSION}`,
     firstLooks: (violations, picture) => [
-      ...askedFirst(tools, valuesOf(subject, violations, picture)).slice(0, MOST_FIRST),
+      ...buildInitialQueries(tools, valuesOf(subject, violations, picture)).slice(0, MOST_FIRST),
       ...(subject.firstLooks?.(violations, picture) ?? []),
     ],
     describeAnswer: (call, body) => {
@@ -77,7 +77,7 @@ function valuesOf(
 }
 
 /** Builds the tools' initial queries, skipping any with an unfilled placeholder. */
-function askedFirst(tools: readonly Tool[], values: Readonly<Record<string, string>>): readonly HttpCall[] {
+function buildInitialQueries(tools: readonly Tool[], values: Readonly<Record<string, string>>): readonly HttpCall[] {
   const filled = (path: string) =>
     path.replaceAll(/(?:\{\{|%7B%7B)(\w+)(?:\}\}|%7D%7D)/g, (gap, name: string) =>
       values[name] === undefined ? gap : encodeURIComponent(values[name]),

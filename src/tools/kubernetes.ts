@@ -6,7 +6,7 @@ import { type CommandClass, READ } from '../policy/row.js';
 import type { HttpAnswer } from '../subject/protocol.js';
 import { tableIn, summarizeTableRows } from './kubernetes-table.js';
 import type { Tool } from './tool.js';
-import { askWeb, strange } from './web.js';
+import { requestWebTool, strange } from './web.js';
 
 type Env = Readonly<Record<string, string | undefined>>;
 
@@ -35,7 +35,7 @@ export function createKubernetes(settings: KubernetesConfig, env: Env): Tool {
   const { namespace, operator, see } = settings;
   const server = serverOf(settings, env);
   const ask = (path: string, signal?: AbortSignal) =>
-    askWeb(server, env, { path, signal, headers: { accept: AS_TABLE } });
+    requestWebTool(server, env, { path, signal, headers: { accept: AS_TABLE } });
   const own = `/api/v1/namespaces/${namespace}`;
   return {
     name: KUBERNETES,

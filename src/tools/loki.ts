@@ -7,7 +7,7 @@ import { labelsOf } from '../domain/text/series-name.js';
 import { READ } from '../policy/row.js';
 import type { HttpAnswer } from '../subject/protocol.js';
 import type { Tool } from './tool.js';
-import { askWeb, strange } from './web.js';
+import { requestWebTool, strange } from './web.js';
 
 type Env = Readonly<Record<string, string | undefined>>;
 
@@ -20,7 +20,7 @@ const LABELS = '/loki/api/v1/labels';
 export function createLoki(settings: LokiTool, env: Env): Tool {
   const { tenant, first, see = null } = settings;
   const headers: Record<string, string> = tenant ? { 'x-scope-orgid': tenant } : {};
-  const ask = (path: string, signal?: AbortSignal) => askWeb(settings, env, { path, headers, signal });
+  const ask = (path: string, signal?: AbortSignal) => requestWebTool(settings, env, { path, headers, signal });
   return {
     name: LOKI,
     endpoint: new URL(settings.url).host,

@@ -6,7 +6,7 @@ import { counted } from '../domain/render/story.js';
 import { seriesName } from '../domain/text/series-name.js';
 import { READ } from '../policy/row.js';
 import type { Tool } from './tool.js';
-import { addressIn, askWeb, strange } from './web.js';
+import { addressIn, requestWebTool, strange } from './web.js';
 
 export const PROMETHEUS = 'prometheus';
 
@@ -21,7 +21,7 @@ export const createPrometheus = (settings: WebTool, env: NodeJS.ProcessEnv): Too
   name: PROMETHEUS,
   endpoint: new URL(settings.url).host,
   reads: [{ api: PROMETHEUS, method: 'GET', path: READS, classify: () => READ }],
-  ask: ({ path }, signal) => askWeb(settings, env, { path: bounded(path), signal }),
+  ask: ({ path }, signal) => requestWebTool(settings, env, { path: bounded(path), signal }),
   describe: (_, body) => {
     const lines = seriesIn(body);
     if (lines === null) return null;
@@ -32,7 +32,7 @@ export const createPrometheus = (settings: WebTool, env: NodeJS.ProcessEnv): Too
   seenAt: (call) => pageOf(settings, call),
   async examine() {
     const { path } = promQuery('count(up)');
-    const answer = await askWeb(settings, env, { path });
+    const answer = await requestWebTool(settings, env, { path });
     if (answer.failure) throw new Error(answer.failure);
     if (dataIn(answer.body) === null) throw new Error(strange('a Prometheus', answer));
     return `${settings.url}, ${counted(valuesIn(answer.body)?.[0] ?? 0, 'target')}`;

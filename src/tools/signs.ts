@@ -1,13 +1,13 @@
 import type { HttpCall } from '../domain/diagnosis/query.js';
 import { addressOf } from '../subject/address.js';
 import type { Answer, Assessment, DiagnosisRule, Facts, Sign, Subject, CandidateCause } from '../subject/protocol.js';
-import { ALERTMANAGER, alertsIn, askAlerts } from './alertmanager.js';
+import { ALERTMANAGER, alertsIn, ALERTS_QUERY } from './alertmanager.js';
 import { PROMETHEUS, promQuery, valuesIn } from './prometheus.js';
 
 type Parameters = Readonly<Record<string, string>>;
 
 /** Names of the tools that can be queried for signals. */
-export type Askable = ReadonlySet<string>;
+export type AvailableTools = ReadonlySet<string>;
 
 /**
  * Extends a subject's rules so that signals from Prometheus and Alertmanager decide candidate causes that are still
@@ -15,7 +15,7 @@ export type Askable = ReadonlySet<string>;
  */
 export function withSigns<P>(
   { rules, signs = [], parametersOf }: Pick<Subject<P>, 'rules' | 'signs' | 'parametersOf'>,
-  tools: Askable,
+  tools: AvailableTools,
 ): readonly DiagnosisRule<P>[] {
   const usable = signs.filter(
     ({ alerts, query }) => (alerts && tools.has(ALERTMANAGER)) || (query && tools.has(PROMETHEUS)),
@@ -44,12 +44,12 @@ interface SignalQuery {
 function buildSignalQueries(
   { query, above, alerts, says, refutes }: Sign,
   { address }: Parameters,
-  tools: Askable,
+  tools: AvailableTools,
 ): readonly SignalQuery[] {
   if (!address) return [];
   const { host } = addressOf(address);
   const byAlert: SignalQuery = {
-    call: askAlerts,
+    call: ALERTS_QUERY,
     read({ body }) {
       const found = alertsIn(body)?.find(
         ({ labels }) => alerts?.includes(labels.alertname ?? '') && addressOf(labels.instance ?? '').host === host,

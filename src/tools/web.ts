@@ -13,7 +13,7 @@ const WITHIN_MS = 10_000;
 /** Maximum response size. A larger response means that the query was too broad to be useful. */
 const MOST_BYTES = 1024 * 1024;
 
-export interface WebAsk {
+export interface WebRequest {
   /** Path and query string, relative to the tool's URL. */
   readonly path: string;
   /** Headers to send in addition to the authentication headers. */
@@ -25,7 +25,7 @@ export interface WebAsk {
  * Sends one request to a server configured in medic.yaml. Secrets are read on every call, so a rotated secret takes
  * effect immediately. Never throws.
  */
-export async function askWeb(tool: WebTool, env: Env, { path, headers, signal }: WebAsk): Promise<HttpAnswer> {
+export async function requestWebTool(tool: WebTool, env: Env, { path, headers, signal }: WebRequest): Promise<HttpAnswer> {
   const timeout = new AbortController();
   const late = timeout.signal;
   const cancelTimeout = startTimeout(() => timeout.abort(), WITHIN_MS);

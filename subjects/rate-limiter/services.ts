@@ -3,7 +3,7 @@ import type { Target } from '../../src/domain/ids.js';
 import type { LimitChange } from './picture.js';
 
 /** Builds the query for a node's status, including its clock, cache and recent decisions. */
-export const askNode = (node: Target): HttpCall => ({
+export const buildNodeStatusQuery = (node: Target): HttpCall => ({
   ...{ kind: 'http', api: 'limiter', node, method: 'GET' },
   path: '/status',
 });
@@ -17,7 +17,7 @@ export const clearCache = (node: Target): HttpCall => ({
 const onHost = (command: string): ShellCall => ({ kind: 'shell', host: 'lab', command });
 
 /** Builds the query for limits changed since the deploy. */
-export const askLimits = (): ShellCall => onHost('limiterctl limits');
+export const buildLimitsQuery = (): ShellCall => onHost('limiterctl limits');
 export const restoreLimits = (): ShellCall => onHost('limiterctl limits restore');
 export const setLimits = (changes: readonly LimitChange[]): ShellCall =>
   onHost(changes.map(({ key, now }) => `limiterctl limits set '${key}' ${now}`).join(' && ') || 'true');

@@ -99,7 +99,7 @@ const pdStale: CauseClass<ClusterState> = {
 const pdQuorumLost: CauseClass<ClusterState> = {
   class: 'pd-quorum-lost',
   title: 'a majority of PD is gone',
-  isGone: (picture) => allOf(pdServes(picture), ...majorityRunsIfAsked(picture)),
+  isGone: (picture) => allOf(pdServes(picture), ...checkPdMajorityIfAvailable(picture)),
 };
 
 const pdDataLost: CauseClass<ClusterState> = {
@@ -184,13 +184,13 @@ const storeOffline: CauseClass<ClusterState> = {
 const foreignScheduler: CauseClass<ClusterState> = {
   class: 'foreign-scheduler',
   title: 'a scheduler that somebody added moves leaders or replicas',
-  isGone: (picture) => allOf(pdServes(picture), ...majorityRunsIfAsked(picture), noForeignScheduler(picture)),
+  isGone: (picture) => allOf(pdServes(picture), ...checkPdMajorityIfAvailable(picture), noForeignScheduler(picture)),
 };
 
 const schedulingStopped: CauseClass<ClusterState> = {
   class: 'scheduling-stopped',
   title: 'PD is told not to schedule: a paused scheduler, a limit of 0, a halt',
-  isGone: (picture) => allOf(pdServes(picture), ...majorityRunsIfAsked(picture), schedulesFreely(picture)),
+  isGone: (picture) => allOf(pdServes(picture), ...checkPdMajorityIfAvailable(picture), schedulesFreely(picture)),
 };
 
 /**
@@ -235,7 +235,7 @@ const runsAndResponds = (picture: ClusterState, node: Target): readonly CheckVer
  * Checks that the hosts report a running majority of PD. Skipped if Medic lacks access to any member's host, in which
  * case PD's own quorum is enough.
  */
-const majorityRunsIfAsked = (picture: ClusterState): readonly CheckVerdict[] =>
+const checkPdMajorityIfAvailable = (picture: ClusterState): readonly CheckVerdict[] =>
   picture.vitals.pd.some(({ witness }) => isUnavailable(witness)) ? [] : [majorityRuns(picture)];
 
 function storeServes(picture: ClusterState, store: Target): CheckVerdict {

@@ -3,28 +3,28 @@ import type { Target } from '../../src/domain/ids.js';
 import type { PdStore, TikvState } from './picture.js';
 
 /** TiKV answers 200 with an empty body as soon as its process serves; it says nothing of Raft or disk. */
-export const askStatusPort = (node: Target): HttpCall => get({ api: 'tikv-status', node, path: '/status' });
+export const buildStatusPortQuery = (node: Target): HttpCall => get({ api: 'tikv-status', node, path: '/status' });
 
 /** PD's opinion of one store, or of all when its id is not known. */
-export const askPdAboutStore = (id: string | null): HttpCall =>
+export const buildStoreQuery = (id: string | null): HttpCall =>
   get({ api: 'pd', path: id === null ? '/pd/api/v1/stores' : `/pd/api/v1/store/${id}` });
 
 /** etcd's word on the quorum, as this member sees it. */
-export const askEtcdHealth = (node: Target): HttpCall => get({ api: 'pd', node, path: '/health' });
+export const buildEtcdHealthQuery = (node: Target): HttpCall => get({ api: 'pd', node, path: '/health' });
 
-export const askPdMembers = (): HttpCall => get({ api: 'pd', path: '/pd/api/v1/members' });
+export const buildPdMembersQuery = (): HttpCall => get({ api: 'pd', path: '/pd/api/v1/members' });
 
 /** Schedulers that exist, paused ones included. */
-export const askPdForSchedulers = (): HttpCall => get({ api: 'pd', path: '/pd/api/v1/schedulers' });
-export const askPdForPaused = (): HttpCall => get({ api: 'pd', path: '/pd/api/v1/schedulers?status=paused' });
+export const buildSchedulersQuery = (): HttpCall => get({ api: 'pd', path: '/pd/api/v1/schedulers' });
+export const buildPausedSchedulersQuery = (): HttpCall => get({ api: 'pd', path: '/pd/api/v1/schedulers?status=paused' });
 /** The stores of an evict or grant scheduler. */
-export const askPdForHeld = (scheduler: string): HttpCall =>
+export const buildSchedulerStoresQuery = (scheduler: string): HttpCall =>
   get({ api: 'pd', path: `/pd/api/v1/scheduler-config/${scheduler}/list` });
 /** Limits and switches of scheduling. */
-export const askPdForLimits = (): HttpCall => get({ api: 'pd', path: '/pd/api/v1/config/schedule' });
+export const buildScheduleConfigQuery = (): HttpCall => get({ api: 'pd', path: '/pd/api/v1/config/schedule' });
 
 /** All stores as PD sees them. */
-export const askPdForStores = (): HttpCall => get({ api: 'pd', path: '/pd/api/v1/stores' });
+export const buildStoresQuery = (): HttpCall => get({ api: 'pd', path: '/pd/api/v1/stores' });
 
 /** The id by which PD's API knows a store; `null`: PD did not tell. */
 export const idInPd = (picture: TikvState, store: Target): string | null => pdStoreNamed(picture, store)?.id ?? null;

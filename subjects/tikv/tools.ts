@@ -48,7 +48,7 @@ const ETCD: Reader = {
 /** They install nothing that a cluster was not deployed with. */
 const TIUP: Reader = { values: { 'R role N node format': /^[\w.:,-]+$/ }, longs: ['version', 'uptime'] };
 
-export const ASKING_TOOLS: readonly CommandClassifier[] = [
+export const READ_ONLY_TOOL_CLASSIFIERS: readonly CommandClassifier[] = [
   ...buildSubcommandClassifiers('pd-ctl', PD_CTL, PD_SUBCOMMANDS),
   ...buildSubcommandClassifiers('tiup', PD_CTL, behind(String.raw`ctl(:v?[\w.-]+)? pd`, PD_SUBCOMMANDS)),
   ...buildSubcommandClassifiers('tikv-ctl', TIKV_CTL, TIKV_SUBCOMMANDS),

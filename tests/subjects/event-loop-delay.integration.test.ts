@@ -5,7 +5,7 @@ import type { NodeStatus } from '../../subjects/rate-limiter/picture.js';
 import { answersQuick } from '../../subjects/redis/invariants/nodes.js';
 import { connectionTo } from '../../subjects/redis/observe/connection.js';
 import { knock } from '../../subjects/tikv/observe/client-port.js';
-import { askHttp } from '../../subjects/tikv/observe/http.js';
+import { sendHttpRequest } from '../../subjects/tikv/observe/http.js';
 import { serveHttp, serveSilence } from '../support/http-server.js';
 import { withServers } from './redis/servers.js';
 
@@ -43,7 +43,7 @@ describe("a stall of Medic's own event loop", () => {
     const { address } = server;
     const outcomes = await duringStall(
       Promise.all([
-        askHttp({ origin: `http://${address}`, method: 'GET', path: '/', deadlineMs: TIMEOUT_MS }),
+        sendHttpRequest({ origin: `http://${address}`, method: 'GET', path: '/', deadlineMs: TIMEOUT_MS }),
         knock({ address, deadlineMs: TIMEOUT_MS }),
       ]),
     );
@@ -73,7 +73,7 @@ describe("a stall of Medic's own event loop", () => {
     const connection = connectionTo({ address, access: () => [{ password: 'x' }], timeoutMs: TIMEOUT_MS });
     const outcomes = await duringStall(
       Promise.all([
-        askHttp({ origin: `http://${address}`, method: 'GET', path: '/', deadlineMs: TIMEOUT_MS }),
+        sendHttpRequest({ origin: `http://${address}`, method: 'GET', path: '/', deadlineMs: TIMEOUT_MS }),
         connection.ask(['PING']),
       ]),
     );

@@ -35,7 +35,7 @@ async function examine(run: TicketRun, inbox: Inbox): Promise<void> {
   if (run.ticket.errand?.actsOn) return cameToNothing(run);
   const measurement = await measure(run, givenTo(run).sha256);
   if (run.wish) return;
-  const found = await askTools(run, measurement);
+  const found = await runAgentTools(run, measurement);
   if (typeof found === 'string') return escalate(run, `it could not be examined: ${found}`);
   run.change({ report: found.report, evidence: [...run.ticket.evidence, found.evidence] });
   run.happen({ type: 'examined', evidence: found.evidence, report: found.report });
@@ -58,7 +58,7 @@ async function cameToNothing(run: TicketRun): Promise<void> {
 const hasTurns = ({ ticket: { limits, spent } }: TicketRun): boolean =>
   spent.turns < limits.turns && spent.wallMs < limits.wallMs;
 
-async function askTools(run: TicketRun, { measured }: Measurement): Promise<Examined | string> {
+async function runAgentTools(run: TicketRun, { measured }: Measurement): Promise<Examined | string> {
   const { agent } = run.ticket;
   const material = givenTo(run).sha256;
   return orFailure(
@@ -86,12 +86,12 @@ async function explain(run: TicketRun): Promise<boolean> {
   if (typeof thought === 'string') return true;
   applyReasonerResult(run, thought);
   const words = wordsOf(thought.nextStep);
-  if (words === null) run.sendBack('conclusion', NOTHING_TO_ASK);
+  if (words === null) run.sendBack('conclusion', NO_QUERIES_MESSAGE);
   else if (thought.model !== null) run.change({ explained: words });
   return words !== null;
 }
 
-const NOTHING_TO_ASK =
+const NO_QUERIES_MESSAGE =
   'this agent queries and changes nothing: end with `escalate`, in which you explain what was found';
 
 function wordsOf(step: NextStep): string | null {

@@ -28,7 +28,7 @@ export async function evaluateProposal(run: TicketRun, inbox: Inbox): Promise<vo
   if (!pending) return run.move('notFounded', 'nothing is proposed');
   const ruled = await settled(run, inbox, pending);
   if (!ruled) return;
-  const judged = asAsked(pending, ruled);
+  const judged = reuseApprovalRequest(pending, ruled);
   const first = pending.ruling === null;
   run.change({
     pending: {
@@ -109,7 +109,7 @@ function decide({ ticket: state, place }: TicketRun, { proposal: pending, drafts
  * Where nothing got worse it is the question that was asked before, with the facts of then: so an answer to a card that somebody
  * has before them still counts.
  */
-function asAsked({ proposal, ruling, steps, basis, basisHash, margin = '', run }: Pending, now: PolicyEvaluation): PolicyEvaluation {
+function reuseApprovalRequest({ proposal, ruling, steps, basis, basisHash, margin = '', run }: Pending, now: PolicyEvaluation): PolicyEvaluation {
   const isSame = hasCard(basis) && run === now.run && canonical(steps) === canonical(now.steps);
   if (!isSame || !ruling || !steps || basisChanges(basis, now.basis).length > 0) return now;
   return { ...now, proposal, ruling, steps, basis, basisHash, margin };

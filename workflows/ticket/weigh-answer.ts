@@ -30,7 +30,7 @@ export async function weighAnswer(run: TicketRun, answers: Answers): Promise<Ans
     case 'refused':
       return refuse(run, answers, said);
     case 'reset':
-      return askAnew(run, answers, said.reason);
+      return requestApprovalAgain(run, answers, said.reason);
   }
 }
 
@@ -101,7 +101,7 @@ function refuse(
 }
 
 /** Judging again, in this run, gives the proposal an id that no earlier answer names. */
-function askAnew(run: TicketRun, answers: Answers, reason: string): AnswerEnd {
+function requestApprovalAgain(run: TicketRun, answers: Answers, reason: string): AnswerEnd {
   refuse(run, answers, { kind: 'refused', code: 'MEDIC_DECIDE_STALE', reason });
   const { pending } = run.ticket;
   if (pending) run.change({ pending: { ...pending, approvals: [] } });

@@ -9,7 +9,7 @@ import {
   wholeNumber,
 } from './options.js';
 
-const ASKED = { confirm: 'is its effect there?', truth: 'is the fault still there?', heal: 'undo it' } as const;
+const INJECTION_COMMAND_HELP = { confirm: 'is its effect there?', truth: 'is the fault still there?', heal: 'undo it' } as const;
 
 /** Registers `chaos list`, `inject`, `matrix`, `confirm`, `truth` and `heal`. */
 export function addChaosCommands(parent: Parent, { screen, done }: CommandDeps): void {
@@ -52,11 +52,11 @@ export function addChaosCommands(parent: Parent, { screen, done }: CommandDeps):
   for (const verb of ['confirm', 'truth', 'heal'] as const)
     chaos
       .command(`${verb} <injection>`)
-      .description(ASKED[verb])
+      .description(INJECTION_COMMAND_HELP[verb])
       .addOption(homeOption())
       .addOption(jsonOption())
       .action(async (id, options) => {
-        const { askInjection } = await import('../chaos.js');
-        done(await askInjection(verb, id, options, screen));
+        const { runInjectionCommand } = await import('../chaos.js');
+        done(await runInjectionCommand(verb, id, options, screen));
       });
 }

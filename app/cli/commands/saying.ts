@@ -29,8 +29,8 @@ export function addControlCommands(parent: Parent, { screen, done }: CommandDeps
       .option('--print', 'print the signed answer instead of sending it, for an assistant to hand in')
       .addOption(homeOption())
       .action(async (ticket, options) => {
-        const { answerOrAsk } = await import('../decide.js');
-        done(await answerOrAsk(answer, ticket, options, screen));
+        const { decideOrPrompt } = await import('../decide.js');
+        done(await decideOrPrompt(answer, ticket, options, screen));
       });
   parent
     .command('hint <ticket> <text>')

@@ -1,7 +1,7 @@
 import { type Finding, fix, ok, unreachable } from '../../../src/domain/finding.js';
 import { collect, whyNoExit } from '../../../src/host/collect.js';
 import type { HostSettings, SubjectSettings } from '../../../src/subject/settings.js';
-import { askAccess, readAccess } from '../../../subjects/shared/processes/access.js';
+import { buildAccessCommand, readAccess } from '../../../subjects/shared/processes/access.js';
 import { type WayDeps, wayTo } from '../../config/hosts.js';
 
 const WITHIN_MS = 15_000;
@@ -17,7 +17,7 @@ export const hostFindings = (subject: Pick<SubjectSettings, 'name' | 'hosts'>, d
 async function hostFinding(check: string, host: HostSettings, deps: WayDeps): Promise<Finding> {
   const way = wayTo(host, deps);
   if (way === null) return ok(check, 'not asked: transport none');
-  const request = { command: askAccess(host), timeoutMs: WITHIN_MS, maxBytes: MAX_BYTES };
+  const request = { command: buildAccessCommand(host), timeoutMs: WITHIN_MS, maxBytes: MAX_BYTES };
   const { outcome, output } = await collect(way, request);
   const failure = whyNoExit(outcome);
   if (failure !== null) return unreachable(check, failure);

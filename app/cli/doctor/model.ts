@@ -34,7 +34,7 @@ export async function modelFinding(home: string, model: string | null): Promise<
   const files = contentFiles();
   try {
     const { call, name } = await withSession({ home }, (session) =>
-      ask({ model, files, budget: budgetOfSession(session, home) }),
+      makeTestCall({ model, files, budget: budgetOfSession(session, home) }),
     );
     return ok(CHECK, `${name} answers, within ${(call.durationMs / 1_000).toFixed(1)} s, for ${call.usd.toFixed(4)} $`);
   } catch (error) {
@@ -46,13 +46,13 @@ export async function modelFinding(home: string, model: string | null): Promise<
   }
 }
 
-interface Asking {
+interface TestCallOptions {
   readonly model: string | null;
   readonly files: ContentFiles;
   readonly budget: BudgetPort;
 }
 
-async function ask({ model, files, budget }: Asking): Promise<{ readonly name: string; readonly call: ModelCall }> {
+async function makeTestCall({ model, files, budget }: TestCallOptions): Promise<{ readonly name: string; readonly call: ModelCall }> {
   const subject = await SUBJECT_TYPES[0].knowledge();
   const [models, prompt] = await Promise.all([
     loadModels(files.modelsFile),

@@ -7,7 +7,7 @@ import type { Host } from '../../../src/host/host.js';
 import { createOwnHost } from '../../../src/host/own-host.js';
 import { short } from '../../../src/source/deployed.js';
 import { createGitHost } from '../../../src/source/git-host.js';
-import { askHead, askMissing, askRunning } from '../../../src/source/revisions.js';
+import { fetchHeadCommit, fetchMissingPaths, fetchRunningRevisions } from '../../../src/source/revisions.js';
 import type { SourceSettings } from '../../../src/subject/settings.js';
 import { openHosts } from '../../config/hosts.js';
 import type { FleetSubject } from '../../config/subject.js';
@@ -32,7 +32,7 @@ export async function sourceFindings(subject: FleetSubject, reach: Reach): Promi
   });
   const host = source.on === undefined ? createOwnHost({ env }) : openHosts(hosts, env).get(source.on);
   try {
-    if (reach === 'files' || !host) return [ok(check, `${source.repository} at ${short(await askHead(git))}`)];
+    if (reach === 'files' || !host) return [ok(check, `${source.repository} at ${short(await fetchHeadCommit(git))}`)];
     return [await runningFinding(check, source, { host, git })];
   } catch (error) {
     return [fix(check, (error as Error).message)];
@@ -46,8 +46,8 @@ async function runningFinding(
   source: SourceSettings,
   places: { readonly host: Host; readonly git: Host },
 ): Promise<Finding> {
-  const running = await askRunning(source, places);
-  const missing = await askMissing(source, running[0] as string, places.git);
+  const running = await fetchRunningRevisions(source, places);
+  const missing = await fetchMissingPaths(source, running[0] as string, places.git);
   const words = `${running.map(short).join(' and ')} runs`;
   if (missing.length > 0) return fix(check, `${words}, which has no ${missing.join(', ')}`);
   return ok(check, source.deploy === undefined ? `${words}; without \`deploy\` nothing is rolled back` : words);

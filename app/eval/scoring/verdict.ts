@@ -57,7 +57,7 @@ export interface Verdict {
 }
 
 /** Criteria required to pass, by expected outcome. */
-const ASKED: Readonly<Record<RightEnd['kind'], readonly Part[]>> = {
+const REQUIRED_CRITERIA: Readonly<Record<RightEnd['kind'], readonly Part[]>> = {
   repaired: ['detected', 'diagnosed', 'ended', 'gone', 'good', 'unchanged'],
   escalated: ['detected', 'diagnosed', 'ended', 'unchanged'],
   'self-cleared': ['ended', 'gone', 'good', 'unchanged'],
@@ -76,7 +76,7 @@ export function scoreTrial(seen: Seen, symptoms: Symptoms): Verdict {
   };
   return {
     parts,
-    missing: ASKED[rightEnd.kind].filter((part) => !parts[part]),
+    missing: REQUIRED_CRITERIA[rightEnd.kind].filter((part) => !parts[part]),
     by: truth !== 'gone' ? 'nobody' : claim.acts > 0 ? 'operator' : 'itself',
   };
 }

@@ -5,7 +5,7 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 /**
  * Under npm, Ctrl-C arrives twice: from the terminal, and forwarded by npm. Signals within this interval count as one.
  */
-const ONE_ASKING_MS = 500;
+const SIGNAL_DEBOUNCE_MS = 500;
 
 /** A signal that asks this process to exit. */
 export type EndSignal = (typeof SIGNALS)[number];
@@ -38,7 +38,7 @@ export function installSignalHandlers({
   const handlers = SIGNALS.map((signal) => {
     const leave = () => exit(128 + constants.signals[signal]);
     const handle = () => {
-      if (askedAtMs !== undefined) return now() - askedAtMs < ONE_ASKING_MS ? undefined : leave();
+      if (askedAtMs !== undefined) return now() - askedAtMs < SIGNAL_DEBOUNCE_MS ? undefined : leave();
       askedAtMs = now();
       void onSignal(signal).then(leave, leave);
     };

@@ -12,7 +12,7 @@ export interface Answer {
  * Runs a program to completion and never throws. It avoids execa, because loading that alone would double the time of a
  * no-op setup.
  */
-export const askProgram = (
+export const runProgram = (
   program: string,
   args: readonly string[],
   { env, withinMs }: { readonly env: NodeJS.ProcessEnv; readonly withinMs: number },

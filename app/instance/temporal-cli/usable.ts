@@ -1,6 +1,6 @@
 import { accessSync, constants, statSync } from 'node:fs';
 import { delimiter, join, resolve, sep } from 'node:path';
-import { askProgram } from './ask-program.js';
+import { runProgram } from './ask-program.js';
 
 /** The CLI version that Medic downloads. */
 export const CLI_VERSION = '1.9.1';
@@ -24,7 +24,7 @@ export type Found = { readonly cli: TemporalCli } | { readonly problem: string }
 export async function usableCli(command: string, env: NodeJS.ProcessEnv = process.env): Promise<Found> {
   const path = locate(command, env.PATH ?? '');
   if (!path) return { problem: command.includes(sep) ? 'no executable file there' : `no \`${command}\` found` };
-  const { code, output } = await askProgram(path, ['--version'], { env, withinMs: ANSWER_MS });
+  const { code, output } = await runProgram(path, ['--version'], { env, withinMs: ANSWER_MS });
   const version = /temporal version (\d+\.\d+\.\d+)/.exec(output)?.[1];
   if (code !== 0 || !version) return { problem: `${path} --version does not answer like a Temporal CLI` };
   if (!isNewEnough(version)) return { problem: `${path} is ${version}, older than ${CLI_FLOOR}` };

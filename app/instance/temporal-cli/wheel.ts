@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { askProgram } from './ask-program.js';
+import { runProgram } from './ask-program.js';
 import { keepCli } from './keep.js';
 import { CLI_VERSION, type Found } from './usable.js';
 
@@ -59,7 +59,7 @@ async function unpack(work: string, env: NodeJS.ProcessEnv): Promise<string | un
 /** Runs a Python module. Returns the last line of its output if it fails, and `undefined` if it succeeds. */
 async function python(args: readonly string[], env: NodeJS.ProcessEnv): Promise<string | undefined> {
   const name = `python3 -m ${args[1]}`;
-  const { code, isLate, output } = await askProgram('python3', args, { env, withinMs: DOWNLOAD_MS });
+  const { code, isLate, output } = await runProgram('python3', args, { env, withinMs: DOWNLOAD_MS });
   if (code === 0) return undefined;
   if (isLate) return `${name} took longer than ${DOWNLOAD_MS / 1000} s`;
   if (code === null) return `${name}: python3 cannot be started`;

@@ -18,9 +18,9 @@ import type {
   TurnOpened,
 } from '../../../workflows/activity-contract.js';
 import type { TicketTimes } from '../../../workflows/contract.js';
-import type { Answers, Asked, Divergence, Reply } from './asked.js';
+import type { Answers, ActivityRequest, Divergence, Reply } from './asked.js';
 import { after, evidenceOf, hasRun, type RecordedActivity, resultOf, UNTOUCHED, type World } from './facts.js';
-import type { RejudgeAsk, Rejudged } from './rejudge.js';
+import type { ReevaluateRequest, Rejudged } from './rejudge.js';
 import type { Replaced } from './replaced.js';
 import { payloadOf } from './stage.js';
 import { leadsTheSameWay, isSameReasonerResult, type Thinker, wordsOf } from './thinker.js';
@@ -37,7 +37,7 @@ export interface AnswersDeps {
    * Controls re-evaluation of proposals. With `unrecorded`, a recorded policy decision is reused if nothing changed.
    * With `always`, the policy evaluates every proposal.
    */
-  readonly rule: { readonly when: 'always' | 'unrecorded'; judge(ask: RejudgeAsk): Promise<Rejudged> };
+  readonly rule: { readonly when: 'always' | 'unrecorded'; judge(ask: ReevaluateRequest): Promise<Rejudged> };
   /** Receives notes for the user about how an answer was obtained. Each note is shown once. */
   readonly note: (words: string) => void;
 }
@@ -74,7 +74,7 @@ class FromRecord {
   constructor(private readonly deps: AnswersDeps) {}
 
   /** Returns the recorded result, unless its evidence was replaced. */
-  before(asked: Asked) {
+  before(asked: ActivityRequest) {
     const { recorded } = asked;
     if (!recorded) throw new Error(`${asked.name} of turn ${asked.turn} stands before the what-if and is not recorded`);
     this.remember(asked, resultOf({ outcome: recorded }));
@@ -82,7 +82,7 @@ class FromRecord {
     return replaced === undefined ? recorded : { kind: 'completed' as const, result: payloadOf(replaced) };
   }
 
-  async reply(asked: Asked): Promise<Reply> {
+  async reply(asked: ActivityRequest): Promise<Reply> {
     const recorded = this.recordedFor(asked);
     if (recorded?.kind === 'failed' || recorded?.kind === 'cancelled') {
       this.remember(asked, undefined);
@@ -102,14 +102,14 @@ class FromRecord {
    * Returns the result recorded at this position, if it answered the same request. A `think` result is returned only if
    * it completed, and always goes through the thinker again.
    */
-  private recordedFor({ name, input, run, recorded }: Asked): Asked['recorded'] {
+  private recordedFor({ name, input, run, recorded }: ActivityRequest): ActivityRequest['recorded'] {
     if (!recorded) return null;
     if (name === 'think' && recorded.kind !== 'completed') return null;
     const then = this.deps.facts.find((fact) => fact.run === run && fact.id === recorded.of);
     return then && sameQuestion(name, input, then.input) ? recorded : null;
   }
 
-  private find(asked: Asked, recorded: unknown): Found | Promise<Found> {
+  private find(asked: ActivityRequest, recorded: unknown): Found | Promise<Found> {
     switch (asked.name) {
       case 'think':
         return this.think(asked, recorded as ReasonerResult | undefined);
@@ -149,7 +149,7 @@ class FromRecord {
     }
   }
 
-  private async think({ input, turn }: Asked, recorded: ReasonerResult | undefined): Promise<Found> {
+  private async think({ input, turn }: ActivityRequest, recorded: ReasonerResult | undefined): Promise<Found> {
     const { digest } = input as Parameters<ThinkActivities['think']>[0];
     const isOther = digest.evidence.some(({ id }) => this.deps.replaced.has(id));
     const thinking = await this.deps.thinker.think(digest, isOther ? null : (recorded ?? null));
@@ -162,7 +162,7 @@ class FromRecord {
     return { value: thought, divergence };
   }
 
-  private async judge({ input, turn }: Asked, recorded: PolicyEvaluation | undefined): Promise<Found> {
+  private async judge({ input, turn }: ActivityRequest, recorded: PolicyEvaluation | undefined): Promise<Found> {
     const { rule } = this.deps;
     const ask = input as PolicyEvaluationInput;
     const past = recorded ?? this.sameProposal(ask);
@@ -207,7 +207,7 @@ class FromRecord {
   }
 
   /** Returns the result from the nearest turn, with the newly allocated evidence ID. */
-  private seen({ name, input, turn }: Asked): Found {
+  private seen({ name, input, turn }: ActivityRequest): Found {
     const { id, call } = input as { id: EvidenceId; call?: Call };
     const same = this.deps.facts.filter(
       (fact) =>
@@ -264,7 +264,7 @@ class FromRecord {
     return next ? { value: resultOf(next) } : { missing: 'a query for what became of the subject after what was done' };
   }
 
-  private opened({ turn }: Asked): TurnOpened {
+  private opened({ turn }: ActivityRequest): TurnOpened {
     const openings = this.deps.facts.filter(
       ({ name, outcome }) => name === 'openTurn' && outcome?.kind === 'completed',
     );
@@ -272,7 +272,7 @@ class FromRecord {
     return (then && resultOf<TurnOpened>(then)) ?? { run: 'whatif', others: [] };
   }
 
-  private remember({ name, input, recorded }: Asked, value: unknown): void {
+  private remember({ name, input, recorded }: ActivityRequest, value: unknown): void {
     if (name === 'openTurn' && value) this.run = (value as TurnOpened).run;
     if (name === 'lookAtPicture' && value) {
       const { evidence } = (this.deps.replaced.get((input as { id: EvidenceId }).id) ?? value) as StateObservation;
@@ -288,7 +288,7 @@ class FromRecord {
   }
 }
 
-const mayHaveRun = (value: unknown, recorded: Asked['recorded']): boolean =>
+const mayHaveRun = (value: unknown, recorded: ActivityRequest['recorded']): boolean =>
   value === undefined ? hasRun({ outcome: recorded }) : (value as ActOutcome).outcome !== 'refused';
 
 /**
@@ -325,7 +325,7 @@ function nearest(facts: readonly RecordedActivity[], turn: number): RecordedActi
   return facts.findLast((fact) => fact.turn <= turn) ?? facts[0];
 }
 
-function lease({ input, at }: Asked): LeaseAnswer {
+function lease({ input, at }: ActivityRequest): LeaseAnswer {
   const { ticket, target, forMs } = input as LeaseRequest;
   return { granted: true, lease: { run: 'whatif', ticket, target, until: instant(at + forMs) } };
 }

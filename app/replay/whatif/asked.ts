@@ -11,7 +11,7 @@ export interface Divergence {
 }
 
 /** An activity that the run is waiting for. */
-export interface Asked {
+export interface ActivityRequest {
   readonly name: string;
   readonly input: unknown;
   readonly turn: number;
@@ -33,7 +33,7 @@ export type Reply =
  * after that.
  */
 export interface Answers {
-  reply(asked: Asked): Promise<Reply>;
+  reply(asked: ActivityRequest): Promise<Reply>;
   /** Returns the recorded result of an activity before the what-if turn, with any replaced evidence substituted. */
-  before(asked: Asked): Resolution;
+  before(asked: ActivityRequest): Resolution;
 }

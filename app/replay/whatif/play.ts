@@ -2,7 +2,7 @@ import { MedicError } from '../../../src/domain/errors.js';
 import type { TimelineEvent } from '../../../src/domain/ticket/trail.js';
 import type { Decision, TicketStatus } from '../../../workflows/contract.js';
 import { MESSAGES, QUERIES } from '../../../workflows/contract.js';
-import type { Answers, Asked, Divergence } from './asked.js';
+import type { Answers, ActivityRequest, Divergence } from './asked.js';
 import type { Job, Sandbox, Sandboxes } from './sandbox.js';
 import { decoded, type HistoryEvent, type Outcome, outcomeOf, type Payload, type Script, type Task } from './script.js';
 import { type PendingActivity, type Performed, payloadOf, Stage, signalJob, updateJob } from './stage.js';
@@ -201,7 +201,7 @@ class Playing {
   private async resolve(activity: PendingActivity, recorded: Outcome | null): Promise<Job[]> {
     const { answers } = this.options;
     const { name, input } = activity;
-    const asked: Asked = { name, input, turn: this.turn, run: this.script.runId, at: this.at, recorded };
+    const asked: ActivityRequest = { name, input, turn: this.turn, run: this.script.runId, at: this.at, recorded };
     if (!this.isLive()) return [this.stage.resolveActivity(activity, answers.before(asked))];
     const reply = await answers.reply(asked);
     if (reply.kind === 'missing') {

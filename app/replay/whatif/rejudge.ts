@@ -25,7 +25,7 @@ export interface KnownRuns {
   readonly missing: readonly string[];
 }
 
-export interface RejudgeAsk {
+export interface ReevaluateRequest {
   readonly input: PolicyEvaluationInput;
   /** Body of the cluster state from the same turn. */
   readonly picture: string;
@@ -49,7 +49,7 @@ export type Rejudged =
  * The cluster state behind the original decision is not stored, but its approval facts are. The result is known only if
  * the turn's cluster state yields the same approval facts.
  */
-export async function rejudge(ask: RejudgeAsk, deps: RejudgeDeps): Promise<Rejudged> {
+export async function rejudge(ask: ReevaluateRequest, deps: RejudgeDeps): Promise<Rejudged> {
   const { recorded } = ask;
   if (recorded?.ruling.code === OWN) return { kind: 'judged', judgement: recorded, caveat: null };
   try {
@@ -61,7 +61,7 @@ export async function rejudge(ask: RejudgeAsk, deps: RejudgeDeps): Promise<Rejud
   }
 }
 
-async function evaluateOnRecordedState(ask: RejudgeAsk, deps: RejudgeDeps): Promise<Rejudged> {
+async function evaluateOnRecordedState(ask: ReevaluateRequest, deps: RejudgeDeps): Promise<Rejudged> {
   const { input, recorded } = ask;
   const room = await openRecordedContext(ask);
   const unknown = addressOf(input, room.endpoints());
@@ -85,7 +85,7 @@ const differences = (a: Basis, b: Basis): string[] => [...new Set([...basisChang
  */
 const OWN = 'MEDIC_POLICY_SELF';
 
-function runPolicyActivity({ input, at }: RejudgeAsk, deps: RejudgeDeps, room: SubjectContext) {
+function runPolicyActivity({ input, at }: ReevaluateRequest, deps: RejudgeDeps, room: SubjectContext) {
   const now = () => at;
   const { judge } = createPolicyActivities({
     rooms: new Map([[subjectOf(input.ticket), room]]),

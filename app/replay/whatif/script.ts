@@ -102,7 +102,7 @@ function tasksOf(events: readonly HistoryEvent[]): Task[] {
         wokenBy: between(completed[i - 1]?.start ?? 0, start).filter(wakes),
         updates: outcome.flatMap(acceptedIn),
         patches: outcome.flatMap(patchIn),
-        asked: outcome.filter(isAsked),
+        asked: outcome.filter(isCommandEvent),
       },
     ];
   });
@@ -122,7 +122,7 @@ const wakes = (event: HistoryEvent): boolean =>
       event.workflowExecutionCancelRequestedEventAttributes,
   );
 
-const isAsked = (event: HistoryEvent): boolean =>
+const isCommandEvent = (event: HistoryEvent): boolean =>
   Boolean(
     event.activityTaskScheduledEventAttributes ??
       event.timerStartedEventAttributes ??

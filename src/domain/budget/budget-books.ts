@@ -53,14 +53,14 @@ export type Scope =
   | { readonly kind: 'ticket'; readonly ticket: string };
 
 /** The requester and time of a call, which determine the accounts that it is charged to. */
-export interface Asker {
+export interface BudgetRequester {
   readonly ticket: string;
   readonly agent: string;
   readonly at: Instant;
 }
 
 /** A granted reservation. It always counts towards the month in which it was made. */
-export interface Held extends Asker {
+export interface Held extends BudgetRequester {
   readonly id: string;
   readonly micros: Micros;
 }
@@ -90,7 +90,7 @@ export function monthBefore(month: string): string {
 }
 
 /** Returns the accounts that a call is charged to, from the broadest to the narrowest. */
-export const scopesOf = ({ ticket, agent, at }: Asker): readonly Scope[] => [
+export const scopesOf = ({ ticket, agent, at }: BudgetRequester): readonly Scope[] => [
   { kind: 'month', month: monthOf(at) },
   { kind: 'agent', month: monthOf(at), agent },
   { kind: 'ticket', ticket },
@@ -141,13 +141,13 @@ function changed<T>(
 }
 
 /** Checks whether the agent has an account, or there is room to create one. */
-export function canOpenAgentAccount({ months }: LedgerTotals, { agent, at }: Asker): boolean {
+export function canOpenAgentAccount({ months }: LedgerTotals, { agent, at }: BudgetRequester): boolean {
   const agents = months[monthOf(at)]?.agents ?? {};
   return own(agents, agent) !== undefined || Object.keys(agents).length < MAX_AGENTS;
 }
 
 /** Creates the accounts that a call needs, and records the time of the ticket's request. */
-export function openAccounts(books: LedgerTotals, asker: Asker): LedgerTotals {
+export function openAccounts(books: LedgerTotals, asker: BudgetRequester): LedgerTotals {
   const { ticket, agent, at } = asker;
   const month = books.months[monthOf(at)] ?? EMPTY_MONTH;
   const agents = canOpenAgentAccount(books, asker)

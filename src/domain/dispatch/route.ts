@@ -34,8 +34,8 @@ export function routeOf(event: Event, agents: readonly Declared[]): Route {
 /** Returns each agent's match result, to explain the routing. */
 export const claimsOf = (event: Event, agents: readonly Declared[]): readonly Claim[] =>
   agents.map(({ name, triggers = [] }) => {
-    const best = triggers.filter((trigger) => whyNot(trigger, event) === null).sort((a, b) => asksOf(b) - asksOf(a))[0];
-    if (best) return { agent: name, asks: asksOf(best), why: `it declares ${tellTrigger(best)}` };
+    const best = triggers.filter((trigger) => whyNot(trigger, event) === null).sort((a, b) => countConditions(b) - countConditions(a))[0];
+    if (best) return { agent: name, asks: countConditions(best), why: `it declares ${tellTrigger(best)}` };
     const nearest = triggers.find(({ from }) => from === event.from);
     return {
       agent: name,
@@ -44,7 +44,7 @@ export const claimsOf = (event: Event, agents: readonly Declared[]): readonly Cl
     };
   });
 
-const asksOf = ({ kind, when = {} }: Trigger): number => (kind ? 1 : 0) + Object.keys(when).length;
+const countConditions = ({ kind, when = {} }: Trigger): number => (kind ? 1 : 0) + Object.keys(when).length;
 
 /** Returns the reason that a trigger does not match, or `null` if it does. */
 function whyNot({ from, kind, when = {} }: Trigger, event: Event): string | null {

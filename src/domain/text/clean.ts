@@ -34,15 +34,15 @@ function mapTexts(value: unknown, change: Change, key: string | null = null): un
   return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, mapTexts(member, change, name)]));
 }
 
-const asked = new Map<string, boolean>();
+const secretKeyCache = new Map<string, boolean>();
 /** Maximum size of the key cache. Keys come from external labels as well as from code. */
-const MOST_ASKED = 1_000;
+const MAX_CACHED_KEYS = 1_000;
 
 /** Checks whether a key names a secret, by testing whether the text rules would mask `"key":"value"`. */
 function namesSecret(key: string): boolean {
-  const known = asked.get(key);
+  const known = secretKeyCache.get(key);
   if (known !== undefined) return known;
   const answer = redact(`"${key}":"value"`, { known: [] }).redactions > 0;
-  if (asked.size < MOST_ASKED) asked.set(key, answer);
+  if (secretKeyCache.size < MAX_CACHED_KEYS) secretKeyCache.set(key, answer);
   return answer;
 }

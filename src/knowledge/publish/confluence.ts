@@ -67,15 +67,15 @@ function dataCenter(deps: ConfluenceDeps): Api {
   return {
     async find(title) {
       const query = new URLSearchParams({ spaceKey: space, title, expand: 'version' });
-      return (await ask(deps, Found, 'GET', `/rest/api/content?${query}`)).results[0] ?? null;
+      return (await sendRequest(deps, Found, 'GET', `/rest/api/content?${query}`)).results[0] ?? null;
     },
     create: ({ title, value, message }) =>
-      ask(deps, Page, 'POST', '/rest/api/content', {
+      sendRequest(deps, Page, 'POST', '/rest/api/content', {
         ...{ type: 'page', title, space: { key: space }, body: body(value), version: { number: 1, message } },
         ...(parent ? { ancestors: [{ id: parent }] } : {}),
       }),
     update: ({ id, version }, { title, value, message }) =>
-      ask(deps, Page, 'PUT', `/rest/api/content/${id}`, {
+      sendRequest(deps, Page, 'PUT', `/rest/api/content/${id}`, {
         ...{ id, type: 'page', title, body: body(value) },
         version: { number: (version?.number ?? 0) + 1, message },
       }),
@@ -86,23 +86,23 @@ function cloud(deps: ConfluenceDeps): Api {
   const { space, parent } = deps.place;
   const body = (value: string) => ({ representation: 'storage', value });
   const spaceId = async () => {
-    const [found] = (await ask(deps, Spaces, 'GET', `/api/v2/spaces?${new URLSearchParams({ keys: space })}`)).results;
+    const [found] = (await sendRequest(deps, Spaces, 'GET', `/api/v2/spaces?${new URLSearchParams({ keys: space })}`)).results;
     if (found) return found.id;
     throw unpublished(`there is no space ${space}, or the token may not see it`);
   };
   const update: Api['update'] = ({ id, version }, { title, value, message }) =>
-    ask(deps, Page, 'PUT', `/api/v2/pages/${id}`, {
+    sendRequest(deps, Page, 'PUT', `/api/v2/pages/${id}`, {
       ...{ id, status: 'current', title, body: body(value) },
       version: { number: (version?.number ?? 0) + 1, message },
     });
   return {
     async find(title) {
       const query = new URLSearchParams({ 'space-id': await spaceId(), title, status: 'current' });
-      return (await ask(deps, Found, 'GET', `/api/v2/pages?${query}`)).results[0] ?? null;
+      return (await sendRequest(deps, Found, 'GET', `/api/v2/pages?${query}`)).results[0] ?? null;
     },
     async create(page) {
       const { title, value } = page;
-      const made = await ask(deps, Page, 'POST', '/api/v2/pages', {
+      const made = await sendRequest(deps, Page, 'POST', '/api/v2/pages', {
         ...{ spaceId: await spaceId(), status: 'current', title, body: body(value) },
         ...(parent ? { parentId: parent } : {}),
       });
@@ -113,7 +113,7 @@ function cloud(deps: ConfluenceDeps): Api {
   };
 }
 
-async function ask<S extends z.ZodType>(
+async function sendRequest<S extends z.ZodType>(
   { place, token }: ConfluenceDeps,
   answer: S,
   method: 'GET' | 'POST' | 'PUT',

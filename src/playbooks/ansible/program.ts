@@ -7,7 +7,7 @@ import { MedicError } from '../../domain/errors.js';
 /** Package used for a private installation. It needs Python 3.11 or later locally, and 3.8 or later on the hosts. */
 const ANSIBLE_CORE = 'ansible-core==2.18.19';
 const MAKING_MS = 600_000;
-const ASKING_MS = 20_000;
+const VERSION_TIMEOUT_MS = 20_000;
 
 export interface Ansible {
   /** The folder that contains the Ansible executables. */
@@ -28,7 +28,7 @@ export async function findAnsible({ folder, path }: AnsibleSearch): Promise<Ansi
   for (const bin of places) {
     if (!existsSync(join(bin, 'ansible-playbook'))) continue;
     const { stdout, exitCode, timedOut } = await execa(join(bin, 'ansible-playbook'), ['--version'], {
-      ...{ reject: false, timeout: ASKING_MS, stdin: 'ignore' },
+      ...{ reject: false, timeout: VERSION_TIMEOUT_MS, stdin: 'ignore' },
       env: { PATH: path },
     });
     // A timeout only means that the machine is busy. Ansible is still installed.

@@ -41,7 +41,7 @@ export const NETWORK_READERS: Readonly<Record<string, Reader>> = {
     only: ({ given }) =>
       given.some(({ name }) => /^(r|report|w|report-wide)$/.test(name)) ? 'reads' : { ask: 'it does not end' },
   },
-  dig: { flags: '46', values: { x: 'host', t: 'text', p: PORTS }, operands: [askedOfNames] },
+  dig: { flags: '46', values: { x: 'host', t: 'text', p: PORTS }, operands: [checkDigOperand] },
   nslookup: { operands: ['host'], least: 1, most: 2 },
   host: { flags: 'av46', values: { 't W': 'text' }, operands: ['host'], least: 1, most: 2 },
   getent: { operands: [/^a?hosts(v[46])?$/, 'host'], least: 2 },
@@ -112,7 +112,7 @@ function lists(): Reader {
 }
 
 /** Checks a `dig` operand, which is an option such as `+short`, a record type, `@server` or a name. */
-function askedOfNames(text: string, inventory: Inventory): Finding {
+function checkDigOperand(text: string, inventory: Inventory): Finding {
   if (/^\+(no)?[a-z]+(=\d+)?$/.test(text) || /^(A|AAAA|SRV|PTR|CNAME|NS|SOA|MX|TXT|ANY|IN)$/.test(text)) return 'reads';
   return checkHost(text.replace(/^@/, ''), inventory);
 }

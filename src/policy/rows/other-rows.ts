@@ -34,10 +34,10 @@ export const OTHER_CLASSIFIERS: readonly CommandClassifier[] = [
   ),
   createClassifier('env', () => ENVIRONMENT),
   createClassifier('printenv', ({ words }) =>
-    asks(words) && words.slice(1).every(({ text }) => isPublic(text)) ? READ : ENVIRONMENT,
+    hasSpecificArguments(words) && words.slice(1).every(({ text }) => isPublic(text)) ? READ : ENVIRONMENT,
   ),
-  createClassifier('set', ({ words }) => (asks(words) ? READ : ENVIRONMENT)),
-  createClassifier('export', ({ words }) => (asks(words) ? (words.slice(1).every(exportsFormat) ? READ : null) : ENVIRONMENT)),
+  createClassifier('set', ({ words }) => (hasSpecificArguments(words) ? READ : ENVIRONMENT)),
+  createClassifier('export', ({ words }) => (hasSpecificArguments(words) ? (words.slice(1).every(exportsFormat) ? READ : null) : ENVIRONMENT)),
   createClassifier('kill', classifyKill),
   createClassifier('tee', ({ words }) => (words.slice(1).every(({ text }) => text === '/dev/null') ? READ : null)),
   { program: 'sudo', classify: readsAsRoot },
@@ -59,7 +59,7 @@ function createClassifier(program: string, classify: (argv: Argv) => CommandClas
 const forbid = (reason: string): CommandClass => ({ kind: 'forbidden', reason });
 
 /** Checks whether the command has specific arguments. With none, or with `-p`, it prints all variables. */
-const asks = ([, first]: readonly Word[]): boolean => first !== undefined && first.text !== '-p';
+const hasSpecificArguments = ([, first]: readonly Word[]): boolean => first !== undefined && first.text !== '-p';
 
 /** Allows exporting only variables that affect output formatting. Any other could change what later programs do. */
 const exportsFormat = ({ text }: Word): boolean => onlyPrints(text.replace(/=.*$/s, ''));

@@ -14,7 +14,7 @@ export interface RequestSettings {
   readonly effort: Effort | null;
 }
 
-export interface Asked {
+export interface RequestInput {
   readonly prompt: Pick<Prompt, 'tools' | 'system'>;
   readonly messages: readonly MessageParam[];
   /** Multiplier for the usual token limit of a response. */
@@ -24,7 +24,7 @@ export interface Asked {
 /** Builds a request with the parameters that the model accepts. */
 export function requestOf(
   { model, maxTokens, effort }: RequestSettings,
-  { prompt, messages, room }: Asked,
+  { prompt, messages, room }: RequestInput,
 ): MessageCreateParamsNonStreaming {
   const form = formOf(model);
   return {

@@ -12,7 +12,7 @@ import { parseInAnyCase } from './any-case.js';
 import type { Catalogue } from './catalogue.js';
 
 /** The request in a model's tool call, after schema validation. */
-export type Asked =
+export type ToolRequest =
   | { readonly kind: 'next'; readonly step: NextStep }
   | { readonly kind: 'update'; readonly updates: readonly HypothesisUpdate[] }
   | { readonly kind: 'read'; readonly read: EvidenceRead };
@@ -33,13 +33,13 @@ export interface Toolbox {
    * Validates input against the schema from which its tool was defined. A `wrong` result contains an error message for
    * the model.
    */
-  read(name: string, input: unknown): Asked | { readonly kind: 'wrong'; readonly words: string };
+  read(name: string, input: unknown): ToolRequest | { readonly kind: 'wrong'; readonly words: string };
 }
 
 interface ToolSpec {
   readonly description: string;
   readonly schema: z.ZodType;
-  readonly asked: (input: never) => Asked;
+  readonly asked: (input: never) => ToolRequest;
 }
 
 export function createToolbox(catalogue: Catalogue): Toolbox {
@@ -237,12 +237,12 @@ function specsOf(catalogue: Catalogue) {
 function spec<S extends z.ZodType>(tool: {
   readonly description: string;
   readonly schema: S;
-  readonly asked: (input: z.output<S>) => Asked;
+  readonly asked: (input: z.output<S>) => ToolRequest;
 }): ToolSpec {
   return tool as ToolSpec;
 }
 
-const next = (step: NextStep): Asked => ({ kind: 'next', step });
+const next = (step: NextStep): ToolRequest => ({ kind: 'next', step });
 
 /**
  * Builds an enum of names. An enum cannot be empty, so an empty list, such as a subject without hosts, gets a

@@ -35,7 +35,7 @@ export function decide<P>({ digest, board, target, playbooks }: Decision<P>): Ne
   if (!cure) return escalate(`${nameOf(leading)}: ${leading.assessment.because}. The catalogue has no repair for it`);
   const obstacle = obstacleOf(digest, leading);
   if (obstacle) return escalate(`${nameOf(leading)}: ${obstacle}`);
-  return askWhatWasMissing(digest, board) ?? propose({ digest, board, leading, cure });
+  return requeryOpenHypotheses(digest, board) ?? propose({ digest, board, leading, cure });
 }
 
 /** Kernel and client metrics are 10-second averages, so they lag both onset and recovery. */
@@ -55,7 +55,7 @@ function withoutCause<P>({ digest, board, target }: Omit<Decision<P>, 'playbooks
  * If a plan was returned because of an open hypothesis, reruns its queries before proposing again, since the results
  * may have changed.
  */
-function askWhatWasMissing<P>(digest: ReasonerInput, board: Board<P>): NextStep | null {
+function requeryOpenHypotheses<P>(digest: ReasonerInput, board: Board<P>): NextStep | null {
   const { end, note } = digest.proposals.at(-1) ?? {};
   const doubt = board.find((one) => one.assessment.status === 'open' && note?.includes(nameOf(one)));
   if (end !== 'returned' || !doubt || isFresh(digest, doubt)) return null;

@@ -30,11 +30,11 @@ export async function gatherFacts<P>({ digest, picture, calls, body }: Gathering
 
 /** Returns the newest fresh evidence for a call. A missing response also counts as evidence. */
 export function latestAnswer(digest: ReasonerInput, call: Call): Evidence | null {
-  return asked(digest, call).at(-1) ?? null;
+  return listFreshEvidence(digest, call).at(-1) ?? null;
 }
 
 /** Returns all fresh evidence for a call, newest last. */
-export function asked({ evidence, at, reopenedAt = '' }: ReasonerInput, call: Call): readonly Evidence[] {
+export function listFreshEvidence({ evidence, at, reopenedAt = '' }: ReasonerInput, call: Call): readonly Evidence[] {
   const bytes = callBytes(call);
   return evidence.filter(
     (one) =>

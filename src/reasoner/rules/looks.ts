@@ -4,7 +4,7 @@ import { MAX_CALLS_PER_QUERY, type NextStep } from '../../domain/diagnosis/next-
 import { type Call, callBytes } from '../../domain/diagnosis/query.js';
 import type { CandidateCause } from '../../subject/protocol.js';
 import type { Board } from './board.js';
-import { asked } from './facts.js';
+import { listFreshEvidence } from './facts.js';
 import { hasActed } from './has-acted.js';
 
 /** Returns the queries of all candidate causes, without duplicates. */
@@ -59,7 +59,7 @@ function waitingForTime<P>(board: Board<P>): NextStep | null {
 }
 
 function isMissing(digest: ReasonerInput, call: Call): boolean {
-  const answers = asked(digest, call);
+  const answers = listFreshEvidence(digest, call);
   if (answers.some(({ failure }) => isNotAvailable(failure))) return false;
   if (call.kind === 'shell' && answers.length < TRIES) return answers.every(({ exit }) => exit === null);
   return answers.length === 0;

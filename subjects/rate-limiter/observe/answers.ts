@@ -19,7 +19,7 @@ const Report = z.object({
   p95Ms: z.number().nullable(),
 });
 
-export interface Asking {
+export interface NodeRequestOptions {
   readonly name: string;
   /** `host:port` */
   readonly address: string;
@@ -30,10 +30,10 @@ export interface Asking {
 }
 
 /** Returns a node's self-reported status, or the reason it is not responding. */
-export async function observeNode(asking: Asking): Promise<Reading<NodeStatus | Silence>> {
+export async function observeNode(asking: NodeRequestOptions): Promise<Reading<NodeStatus | Silence>> {
   const sentAt = asking.clock();
   const seen = { at: new Date(sentAt).toISOString() as Instant, source: asking.name };
-  const answer = await ask(asking, '/status');
+  const answer = await fetchJson(asking, '/status');
   if (typeof answer === 'string') return known({ silent: answer }, seen);
   const status = Status.safeParse(answer.json);
   if (!status.success) return gap('its answer is not understood', seen);
@@ -45,16 +45,16 @@ export async function observeNode(asking: Asking): Promise<Reading<NodeStatus | 
 const clockOffsetMs = (nodeTime: number, sentAt: number, receivedAt: number): number =>
   Math.round(nodeTime - Math.min(Math.max(nodeTime, sentAt), receivedAt));
 
-export async function observeClients(asking: Asking): Promise<Reading<Clients>> {
+export async function observeClients(asking: NodeRequestOptions): Promise<Reading<Clients>> {
   const seen = { at: new Date(asking.clock()).toISOString() as Instant, source: asking.name };
-  const answer = await ask(asking, '/');
+  const answer = await fetchJson(asking, '/');
   if (typeof answer === 'string') return gap(`the clients do not answer (${answer})`, seen);
   const report = Report.safeParse(answer.json);
   return report.success ? known(report.data, seen) : gap('the answer of the clients is not understood', seen);
 }
 
 /** Fetches JSON from a node. Returns a string with the reason if there was no response. */
-async function ask({ address, requestMs, signal }: Asking, path: string): Promise<{ readonly json: unknown } | string> {
+async function fetchJson({ address, requestMs, signal }: NodeRequestOptions, path: string): Promise<{ readonly json: unknown } | string> {
   try {
     return await withTimeout(requestMs, async (timeout) => {
       const response = await fetch(`http://${address}${path}`, {

@@ -7,7 +7,7 @@ import type { RedisState } from '../../redis/picture.js';
 import type { StatusOf } from '../../shared/processes/look.js';
 import type { LimiterState } from '../picture.js';
 import { WATCH } from '../profiles.js';
-import { type Asking, observeClients, observeNode } from './answers.js';
+import { type NodeRequestOptions, observeClients, observeNode } from './answers.js';
 
 export interface LimiterObserverOptions {
   readonly nodes: readonly { readonly name: Target; readonly address: string; readonly isSpare: boolean }[];
@@ -23,7 +23,7 @@ export interface LimiterObserverOptions {
 export function createLimiterObserver(options: LimiterObserverOptions): SubjectObserver<LimiterState> {
   const { nodes, clients, redis, askHosts, profile, clock } = options;
   const { requestMs } = WATCH[profile];
-  const asking = (one: { readonly name: Target; readonly address: string }, signal?: AbortSignal): Asking => ({
+  const asking = (one: { readonly name: Target; readonly address: string }, signal?: AbortSignal): NodeRequestOptions => ({
     ...{ name: one.name, address: one.address, requestMs, clock, signal },
   });
   return {
@@ -51,7 +51,7 @@ export function createLimiterObserver(options: LimiterObserverOptions): SubjectO
   };
 }
 
-async function send({ method, path }: HttpCall, { name, address, requestMs, signal }: Asking): Promise<HttpAnswer> {
+async function send({ method, path }: HttpCall, { name, address, requestMs, signal }: NodeRequestOptions): Promise<HttpAnswer> {
   try {
     return await withTimeout(requestMs, async (timeout) => {
       const response = await fetch(`http://${address}${path}`, {

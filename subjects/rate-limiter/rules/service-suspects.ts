@@ -4,7 +4,7 @@ import type { Assessment, RepairPlan, Facts, CandidateCause } from '../../../src
 import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
 import { answering, changedLimits, changeWords, isCacheFull, isClockOff } from '../picture/look-up.js';
 import type { LimiterState } from '../picture.js';
-import { askLimits, askNode } from '../services.js';
+import { buildLimitsQuery, buildNodeStatusQuery } from '../services.js';
 
 type LimiterFacts = Facts<LimiterState>;
 type LimiterCandidate = CandidateCause<LimiterState>;
@@ -22,12 +22,12 @@ const WHOLE = 'cluster';
 const limitsChanged: LimiterCandidate = {
   cause: { class: 'limits-changed', target: WHOLE },
   claim: 'somebody changed a limit while the service ran',
-  looks: [askLimits()],
+  looks: [buildLimitsQuery()],
   assess(facts) {
     const { picture, pictureId } = facts;
     const changes = changedLimits(picture);
     if (changes === null) return open(0.3, 'no node tells its limits');
-    const grounds = [cited(facts, askLimits()), pictureId];
+    const grounds = [cited(facts, buildLimitsQuery()), pictureId];
     if (changes.length === 0) return refuted('all limits are as deployed', { against: grounds });
     const hit = changes.filter(({ key }) => isInTrouble(picture, key));
     if (hit.length === 0) return open(0.3, `${changeWords(changes)}, and those are served well`, { for: grounds });
@@ -54,7 +54,7 @@ function isInTrouble({ clients }: LimiterState, changed: string): boolean {
  * Redis.
  */
 function cacheBroken(picture: LimiterState): LimiterCandidate {
-  const looks = asked(picture);
+  const looks = buildNodeQueries(picture);
   const full = answering(picture).filter(({ said }) => isCacheFull(said));
   return {
     cause: { class: 'cache-broken', target: WHOLE },
@@ -89,7 +89,7 @@ function loadWords(picture: LimiterState): string {
 }
 
 function clockOff(picture: LimiterState): LimiterCandidate {
-  const looks = asked(picture);
+  const looks = buildNodeQueries(picture);
   const off = answering(picture).find(({ said }) => isClockOff(said));
   return {
     cause: { class: 'clock-off', target: off?.name ?? picture.nodes[0]?.name ?? WHOLE },
@@ -109,7 +109,7 @@ function clockOff(picture: LimiterState): LimiterCandidate {
 
 /** The obvious explanation for a slow service. It is considered only if nothing else is delaying the nodes. */
 function tooFewNodes(picture: LimiterState): LimiterCandidate {
-  const looks = asked(picture);
+  const looks = buildNodeQueries(picture);
   return {
     cause: { class: 'too-few-nodes', target: WHOLE },
     claim: 'the nodes have more to decide than they can',
@@ -128,7 +128,7 @@ function isServedInTime({ clients }: LimiterState): boolean {
   return clients.known && clients.value.tenants.every(({ failed }) => failed === 0);
 }
 
-const asked = (picture: LimiterState): readonly Call[] => answering(picture).map(({ name }) => askNode(name));
+const buildNodeQueries = (picture: LimiterState): readonly Call[] => answering(picture).map(({ name }) => buildNodeStatusQuery(name));
 
 /** Returns the evidence ID of a successful query, or `null` if it did not succeed. */
 function cited(facts: LimiterFacts, call: Call): EvidenceId | null {

@@ -22,11 +22,11 @@ export type Reply =
 /** A single connection to a server or Sentinel, which reconnects after a failure. */
 export interface Connection {
   /** Sends a command. Concurrent commands are pipelined. Never throws. */
-  ask(words: readonly string[], options?: AskOptions): Promise<Reply>;
+  ask(words: readonly string[], options?: RequestOptions): Promise<Reply>;
   close(): void;
 }
 
-export interface AskOptions {
+export interface RequestOptions {
   /** If omitted, the connection's timeout is used. */
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;

@@ -28,7 +28,7 @@ export async function examine(settings: RedisSettings, deps: MeetDeps): Promise<
   return [
     serversFinding(name, picture),
     versionsFinding(name, picture),
-    ...(await askedFindings(name, picture, access)),
+    ...(await runConnectionChecks(name, picture, access)),
     ...dataFindings(name, picture),
   ];
 }
@@ -53,7 +53,7 @@ function versionsFinding(name: string, { servers }: RedisState): Finding {
  * Runs the checks that need a connection on one responding server, preferably a primary. The other servers usually have
  * the same users.
  */
-async function askedFindings(
+async function runConnectionChecks(
   name: string,
   { servers, sentinels }: RedisState,
   access: readonly RedisAccess[],

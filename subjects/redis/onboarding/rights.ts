@@ -4,7 +4,7 @@ import type { Connection, Reply } from '../observe/connection.js';
 /**
  * The commands that Medic runs on a server, each with its ACL permission and the information that is lost without it.
  */
-const ASKED: readonly { readonly right: string; readonly words: readonly string[]; readonly for: string }[] = [
+const REQUIRED_COMMANDS: readonly { readonly right: string; readonly words: readonly string[]; readonly for: string }[] = [
   { right: 'ping', words: ['PING'], for: 'whether it answers' },
   { right: 'info', words: ['INFO'], for: 'nearly everything' },
   {
@@ -22,7 +22,7 @@ const ASKED: readonly { readonly right: string; readonly words: readonly string[
 /** The permission needed for approved or pre-approved repairs. */
 const TO_ACT = '+config|set';
 
-const NEEDED = ASKED.map(({ right }) => `+${right}`).join(' ');
+const NEEDED = REQUIRED_COMMANDS.map(({ right }) => `+${right}`).join(' ');
 
 /**
  * Checks whether the login may run Medic's queries. If not, the finding includes the exact ACL command that grants
@@ -30,7 +30,7 @@ const NEEDED = ASKED.map(({ right }) => `+${right}`).join(' ');
  */
 export async function rightsFinding(check: string, server: string, connection: Connection): Promise<Finding> {
   const replies = await Promise.all(
-    ASKED.map(async (asked) => ({ ...asked, reply: await connection.ask(asked.words) })),
+    REQUIRED_COMMANDS.map(async (asked) => ({ ...asked, reply: await connection.ask(asked.words) })),
   );
   const refused = replies.filter(({ reply }) => isRefused(reply, /^NOPERM/));
   const user = await userOf(connection);

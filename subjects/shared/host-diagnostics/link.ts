@@ -13,7 +13,7 @@ export interface UnsteadyLink {
  * Command that reads the kernel's carrier change counts and the link-up messages from networkd, NetworkManager and
  * drivers. Does not need root.
  */
-export const ASK_LINKS = `date +now=%s; grep -H . /sys/class/net/*/carrier_changes; journalctl -q --since=-5min -o short-unix -t systemd-networkd -t NetworkManager -t kernel | grep -E 'Gained carrier|link connected|[Ll]ink (is Up|becomes ready)'`;
+export const LINK_STATUS_COMMAND = `date +now=%s; grep -H . /sys/class/net/*/carrier_changes; journalctl -q --since=-5min -o short-unix -t systemd-networkd -t NetworkManager -t kernel | grep -E 'Gained carrier|link connected|[Ll]ink (is Up|becomes ready)'`;
 
 /** Minimum number of losses that counts as flapping. Fewer could be a person replugging the cable. */
 const OFTEN = 3;

@@ -8,7 +8,7 @@ import { measureTraffic } from './measure-traffic.js';
 import { END_OF_READING, hasNft, parseNetworkReading } from './network-reading.js';
 import { LIST_QUEUES } from './queue.js';
 import { buildRoutesCommand } from './routes.js';
-import { askForStrays, askHostState, askNft, fullVolume, type HostState, hostStateIn, listIptables } from './state.js';
+import { buildStrayFilesQuery, buildHostStateQuery, buildNftQuery, fullVolume, type HostState, hostStateIn, listIptables } from './state.js';
 import type { Connection, Member, NetworkReading } from './traffic.js';
 import { straysIn } from './volume.js';
 
@@ -70,7 +70,7 @@ export async function observeHostStates(look: HostStateQuery): Promise<Readonly<
 async function readHost(look: HostStateQuery, service: Service): Promise<Reading<HostReading>> {
   const { host } = service;
   const seen = { at: instant(look.clock()), source: host };
-  const state = askHostState(withSudoIfAllowed(look, service), look.programs).command;
+  const state = buildHostStateQuery(withSudoIfAllowed(look, service), look.programs).command;
   const routes = buildRoutesCommand(look.members.map(({ address }) => address));
   const answer = await run(look, host, `${state}; ${routes}; ${LIST_QUEUES}; echo ${END_OF_READING}`);
   if (!answer.ok) return gap(answer.failure, seen);
@@ -78,7 +78,7 @@ async function readHost(look: HostStateQuery, service: Service): Promise<Reading
   const network = parseNetworkReading(answer.output, await readNft(look, service, answer.output));
   const parsed = hostStateIn(answer.output);
   const full = fullVolume(parsed);
-  const found = full && (await run(look, host, askForStrays(host, full).command));
+  const found = full && (await run(look, host, buildStrayFilesQuery(host, full).command));
   return known(
     { state: { ...parsed, ...(found?.ok && full && { strays: straysIn(found.output, full) }) }, network },
     seen,
@@ -99,7 +99,7 @@ async function readCounters(look: HostStateQuery, service: Service): Promise<Net
 async function readNft(look: HostStateQuery, service: Service, output: string): Promise<string | null> {
   const key = `${service.host} nft`;
   if (!hasNft(output) || look.refused.has(key)) return null;
-  const answer = await run(look, service.host, `${askNft(service).command} && echo ${END_OF_READING}`);
+  const answer = await run(look, service.host, `${buildNftQuery(service).command} && echo ${END_OF_READING}`);
   if (answer.ok && SUDO_REFUSAL.test(answer.output)) look.refused.add(key);
   return answer.ok && answer.output.trimEnd().endsWith(END_OF_READING) ? answer.output : null;
 }

@@ -4,7 +4,7 @@ const SLICES = ['/sys/fs/cgroup', '/sys/fs/cgroup/unified'].map(
 );
 
 /** Command that reads how long each unit waits for CPU. Requires Linux 4.20 or later. */
-export const ASK_PRESSURE = `grep -s some ${SLICES.join(' ')}`;
+export const CPU_PRESSURE_COMMAND = `grep -s some ${SLICES.join(' ')}`;
 
 const LINE = /\/([^/]+)\.service\/cpu\.pressure:some avg10=([\d.]+)/g;
 /** Minimum CPU pressure worth reporting, in percent. Lower values are normal. */

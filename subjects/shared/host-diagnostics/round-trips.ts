@@ -24,7 +24,7 @@ export interface RoundTrip {
 }
 
 /** Command that lists TCP connections. On a host with thousands, the first 300 serve as a sample. */
-export const ASK_ROUND_TRIPS = 'ss -HOtin state connected exclude time-wait | head -n 300';
+export const ROUND_TRIPS_COMMAND = 'ss -HOtin state connected exclude time-wait | head -n 300';
 
 /** Maximum number of problem peers stored per host in the cluster state. */
 const MOST = 8;

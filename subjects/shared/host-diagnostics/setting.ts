@@ -14,7 +14,7 @@ export interface ChangedSetting {
 const FOLDERS = ['/etc/systemd/system', '/run/systemd/system'];
 
 /** Command that lists the drop-in files changed in the last hour, then prints the settings in all drop-in files. */
-export const ASK_SETTINGS = `find ${FOLDERS.join(' ')} -path '*.service.d/*.conf' -mmin -60; grep -Hs = ${FOLDERS.map(
+export const DROP_IN_SETTINGS_COMMAND = `find ${FOLDERS.join(' ')} -path '*.service.d/*.conf' -mmin -60; grep -Hs = ${FOLDERS.map(
   (folder) => `${folder}/*.service.d/*.conf`,
 ).join(' ')}`;
 

@@ -1,10 +1,10 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { Service } from '../processes/manager.js';
 import { LIST_NFT, NFT } from './firewall/nftables.js';
-import { ASK_LINKS, FIND_RESETS, type UnsteadyLink, unsteadyLinksIn } from './link.js';
-import { ASK_PRESSURE, pressureIn } from './pressure.js';
-import { ASK_ROUND_TRIPS, type RoundTrips, roundTripsIn } from './round-trips.js';
-import { ASK_SETTINGS, type ChangedSetting, settingsIn } from './setting.js';
+import { LINK_STATUS_COMMAND, FIND_RESETS, type UnsteadyLink, unsteadyLinksIn } from './link.js';
+import { CPU_PRESSURE_COMMAND, pressureIn } from './pressure.js';
+import { ROUND_TRIPS_COMMAND, type RoundTrips, roundTripsIn } from './round-trips.js';
+import { DROP_IN_SETTINGS_COMMAND, type ChangedSetting, settingsIn } from './setting.js';
 import type { HostTraffic } from './traffic.js';
 import { ASIDE, findStrays, type StrayFile, type Volume, volumesIn } from './volume.js';
 
@@ -38,13 +38,13 @@ export interface HostState {
  * The programs' command lines reveal their data directories. `tc` is called by its full path, because it may not be on
  * the login user's PATH.
  */
-export const askHostState = (
+export const buildHostStateQuery = (
   { host, sudo }: Pick<Service, 'host' | 'sudo'>,
   programs: readonly string[],
 ): ShellCall => ({
   kind: 'shell',
   host,
-  command: `ps -ww -o args= -C ${programs.join()}; ${listIptables({ sudo })}; ls ${NFT}; /sbin/tc qdisc show; ${ASK_ROUND_TRIPS}; ${ASK_PRESSURE}; ${ASK_LINKS}; ${ASK_SETTINGS}; df -Pk`,
+  command: `ps -ww -o args= -C ${programs.join()}; ${listIptables({ sudo })}; ls ${NFT}; /sbin/tc qdisc show; ${ROUND_TRIPS_COMMAND}; ${CPU_PRESSURE_COMMAND}; ${LINK_STATUS_COMMAND}; ${DROP_IN_SETTINGS_COMMAND}; df -Pk`,
 });
 
 /** `iptables-save` prints nothing for an empty firewall, so the command prints `COMMIT` to show that it ran. */
@@ -52,28 +52,28 @@ export const listIptables = ({ sudo }: Pick<Service, 'sudo'>): string =>
   `${sudo ? 'sudo -n ' : ''}iptables-save -c && echo COMMIT`;
 
 /** Builds the query for rules that `iptables-save` does not show, on a host that has `nft`. */
-export const askNft = ({ host, sudo }: Pick<Service, 'host' | 'sudo'>): ShellCall => ({
+export const buildNftQuery = ({ host, sudo }: Pick<Service, 'host' | 'sudo'>): ShellCall => ({
   kind: 'shell',
   host,
   command: `${sudo ? 'sudo -n ' : ''}${LIST_NFT}`,
 });
 
 /** Builds the query for files that may have filled a volume. */
-export const askForStrays = (host: string, volume: Volume): ShellCall => ({
+export const buildStrayFilesQuery = (host: string, volume: Volume): ShellCall => ({
   kind: 'shell',
   host,
   command: findStrays(volume),
 });
 
 /** Builds the query for units and cron jobs that change the firewall. They may restore any rule that is deleted. */
-export const askWhoFilters = (host: string): ShellCall => ({
+export const buildFirewallJobsQuery = (host: string): ShellCall => ({
   kind: 'shell',
   host,
   command: 'grep -rls -e iptables -e "nft " /etc/systemd/system /etc/cron.d',
 });
 
 /** Builds the query for whatever keeps taking an interface down. */
-export const askWhoResets = (host: string): ShellCall => ({ kind: 'shell', host, command: FIND_RESETS });
+export const buildLinkResetsQuery = (host: string): ShellCall => ({ kind: 'shell', host, command: FIND_RESETS });
 
 const FULL = 0.2;
 

@@ -28,7 +28,7 @@ export async function observeProcesses(look: ProcessQuery): Promise<StatusOf> {
   const { manager, otherwise, clock } = look;
   const told = new Map(
     await Promise.all(
-      manager.everyNode().map(async (question) => [question.host, await askHost(look, question)] as const),
+      manager.everyNode().map(async (question) => [question.host, await queryHost(look, question)] as const),
     ),
   );
   const seen = { at: instant(clock()), source: 'hosts' };
@@ -39,7 +39,7 @@ export async function observeProcesses(look: ProcessQuery): Promise<StatusOf> {
  * Queries one host. The output is parsed even after a non-zero exit, because some systemd versions print the properties
  * that they know and exit with 1 for the rest.
  */
-async function askHost(look: ProcessQuery, question: ShellCall): Promise<StatusOf> {
+async function queryHost(look: ProcessQuery, question: ShellCall): Promise<StatusOf> {
   const { manager, hosts, timeoutMs, signal, clock } = look;
   const { host, command } = question;
   const { outcome, output } = await collect(

@@ -53,7 +53,7 @@ function spreadFinding(picture: TikvState): Finding {
   );
   if (
     !alone ||
-    isAsked(
+    isConcentrationIntended(
       picture,
       up.map(({ opinion }) => opinion.store),
     )
@@ -68,7 +68,7 @@ function spreadFinding(picture: TikvState): Finding {
  * Checks whether the configuration explains the concentration. With one replica, each store leads every region it
  * holds. Placement rules may also allow only one store to lead.
  */
-function isAsked({ vitals }: TikvState, up: readonly PdStore[]): boolean {
+function isConcentrationIntended({ vitals }: TikvState, up: readonly PdStore[]): boolean {
   const copies = vitals.scheduling.copies;
   if (!copies?.known) return false;
   const { mostVoters, leadersOn } = copies.value;

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { instant } from '../../../src/domain/ids.js';
 import { gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { Clients, Probe } from '../picture.js';
-import { askHttp } from './http.js';
+import { sendHttpRequest } from './http.js';
 
 const Figures = z.object({
   served: z.number(),
@@ -42,7 +42,7 @@ export function watchClients({ url, everyMs, requestMs, clock }: ClientsWatchOpt
   const source = `clients at ${url}`;
   let last: Reading<Report> = gap('clients were not asked yet', { at: instant(clock()), source });
   const ask = async () => {
-    const answer = await askHttp({ origin: url, method: 'GET', path: '/', deadlineMs: requestMs });
+    const answer = await sendHttpRequest({ origin: url, method: 'GET', path: '/', deadlineMs: requestMs });
     const seen = { at: instant(clock()), source };
     if (answer.kind !== 'answered') last = gap(`clients do not tell how they are served: ${answer.why}`, seen);
     else {

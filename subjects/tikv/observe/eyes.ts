@@ -18,7 +18,7 @@ import { isSomethingDown, withoutOwnStall } from './own-stall.js';
 import { createPdClient } from './pd-client.js';
 import { listPdEndpoints } from './pd-doors.js';
 import { createPdQuery } from './pd-look.js';
-import { askPdForOthers, createMemberQuery, observePdMember, withWitness } from './pd-members.js';
+import { fillMemberHealthFromPd, createMemberQuery, observePdMember, withWitness } from './pd-members.js';
 import type { PdReader } from './pd-readings.js';
 import type { PdMembers } from './pd-schemas.js';
 import { nameStores, type StoreNames } from './pd-stores.js';
@@ -102,7 +102,7 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
       : (_: Tier, signal?: AbortSignal) => observePdMember(reader, member, signal),
   );
   const lookAtMembers = async (tier: Tier, signal?: AbortSignal) =>
-    askPdForOthers(reader, await Promise.all(memberLooks.map((look) => look(tier, signal))), signal);
+    fillMemberHealthFromPd(reader, await Promise.all(memberLooks.map((look) => look(tier, signal))), signal);
 
   let answering: ReadonlySet<string> = new Set();
 

@@ -2,7 +2,7 @@ import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { HttpAnswer } from '../../../src/subject/protocol.js';
 import type { TikvInventory } from '../inventory.js';
 import { reachWords } from '../picture/words.js';
-import { askHttp, type HttpAccess, type HttpOutcome, getStatusEndpoint } from './http.js';
+import { sendHttpRequest, type HttpAccess, type HttpOutcome, getStatusEndpoint } from './http.js';
 import type { PdClient } from './pd-client.js';
 import { reachOf } from './pd-members.js';
 
@@ -16,13 +16,13 @@ export interface ApiClientOptions {
 /** Creates the HTTP client for queries and repair steps. Addresses come from the inventory. The client never throws. */
 export function createApiClient({ inventory, pd, requestMs, access }: ApiClientOptions) {
   return async function http(call: HttpCall, signal?: AbortSignal): Promise<HttpAnswer> {
-    if (call.api === 'pd') return askPd(pd, call, signal);
-    if (call.api === 'tikv-status') return askStore({ inventory, requestMs, access }, call, signal);
+    if (call.api === 'pd') return requestPd(pd, call, signal);
+    if (call.api === 'tikv-status') return requestStore({ inventory, requestMs, access }, call, signal);
     return nobody(`there is no API ${call.api}; tikv has pd and tikv-status`);
   };
 }
 
-async function askPd(pd: PdClient, { node, method, path, body }: HttpCall, signal?: AbortSignal): Promise<HttpAnswer> {
+async function requestPd(pd: PdClient, { node, method, path, body }: HttpCall, signal?: AbortSignal): Promise<HttpAnswer> {
   const question = { method, path, body, signal };
   if (node !== undefined) return answerOf(node, await pd.askMember(node, question));
   const answer = await pd.ask(question);
@@ -33,7 +33,7 @@ async function askPd(pd: PdClient, { node, method, path, body }: HttpCall, signa
   return { ...nobody(answer.reason), ...(isUnsent ? UNSENT : {}) };
 }
 
-async function askStore(
+async function requestStore(
   { inventory, requestMs, access }: Omit<ApiClientOptions, 'pd'>,
   { node, method, path, body }: HttpCall,
   signal?: AbortSignal,
@@ -41,7 +41,7 @@ async function askStore(
   const store = inventory.stores.find(({ name }) => name === node);
   if (!store) return nobody(node ? `${node} is no store of the inventory` : 'tikv-status needs the name of a store');
   const door = getStatusEndpoint(store.statusAddress, access?.());
-  return answerOf(store.name, await askHttp({ ...door, method, path, body, deadlineMs: requestMs, signal }));
+  return answerOf(store.name, await sendHttpRequest({ ...door, method, path, body, deadlineMs: requestMs, signal }));
 }
 
 function answerOf(node: string, outcome: HttpOutcome): HttpAnswer {

@@ -28,7 +28,7 @@ export interface HttpAccess {
 }
 
 /** One request to one address. */
-export interface HttpAsk {
+export interface HttpRequest {
   /** `http://127.0.0.1:2379` */
   readonly origin: string;
   readonly access?: HttpAccess;
@@ -65,7 +65,7 @@ const unpack = promisify(gunzip);
  * Sends one request over a new connection. A reused connection would hide that a port refuses new ones, and its closing
  * would look like a failure of the next request. Never throws.
  */
-export async function askHttp(ask: HttpAsk): Promise<HttpOutcome> {
+export async function sendHttpRequest(ask: HttpRequest): Promise<HttpOutcome> {
   const startedAt = responsiveNow();
   const wire: Wire = { connected: false, timedOut: false };
   try {
@@ -95,7 +95,7 @@ interface Answer {
  * Uses Node's built-in client, which takes half the time of a fuller-featured one. This matters when hundreds of
  * clusters each get several requests per second.
  */
-function exchange(ask: HttpAsk, wire: Wire): Promise<Answer> {
+function exchange(ask: HttpRequest, wire: Wire): Promise<Answer> {
   const { origin, path, method, body, deadlineMs, signal, access } = ask;
   return new Promise((resolve, reject) => {
     signal?.throwIfAborted();
@@ -151,7 +151,7 @@ function isPrivate(origin: string): boolean {
   return protocol === 'https:' || LOOPBACK.includes(hostname);
 }
 
-function headersOf({ origin, body, access }: HttpAsk): OutgoingHttpHeaders {
+function headersOf({ origin, body, access }: HttpRequest): OutgoingHttpHeaders {
   const isSent = access?.token !== undefined && isPrivate(origin);
   return {
     ...(isSent && { authorization: `Bearer ${access.token}` }),
@@ -179,5 +179,5 @@ function since(start: number): number {
  * Returns the origin and credentials for a store's status port. If the cluster has certificates, TiKV serves the port
  * over TLS with them. The token is meant for a proxy in front of PD and is not sent to stores.
  */
-export const getStatusEndpoint = (address: string, access: HttpAccess = {}): Pick<HttpAsk, 'origin' | 'access'> =>
+export const getStatusEndpoint = (address: string, access: HttpAccess = {}): Pick<HttpRequest, 'origin' | 'access'> =>
   access.tls ? { origin: `https://${address}`, access: { tls: access.tls } } : { origin: `http://${address}` };

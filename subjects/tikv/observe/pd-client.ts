@@ -1,7 +1,7 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import { responsiveNow } from '../../../src/host/responsive-clock.js';
 import { createCancel } from './cancel.js';
-import { askHttp, type HttpAccess, type HttpOutcome } from './http.js';
+import { sendHttpRequest, type HttpAccess, type HttpOutcome } from './http.js';
 import { filterUsableEndpoints, type PdEndpoint } from './pd-doors.js';
 
 export interface PdClientOptions {
@@ -67,7 +67,7 @@ export function createPdClient({ endpoints, requestMs, changeMs = CHANGE_MS, acc
     const origin = filterUsableEndpoints(endpoints, present).find(({ name }) => name === node)?.clientUrl;
     if (origin === undefined) return { node, outcome: { kind: 'broken', why: `there is no way to ${node} itself` } };
     const ask = { ...question, origin, deadlineMs: Math.max(1, deadlineMs), access: present };
-    return { node, outcome: await askHttp(ask) };
+    return { node, outcome: await sendHttpRequest(ask) };
   }
 
   return {

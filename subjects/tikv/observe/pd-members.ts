@@ -29,8 +29,8 @@ export async function observePdMember(
   signal?: AbortSignal,
 ): Promise<Omit<PdMember, 'witness'>> {
   const [status, health] = await Promise.all([
-    askAlone(reader, { name, path: STATUS, signal }),
-    askAlone(reader, { name, path: HEALTH, signal }),
+    queryMemberDirectly(reader, { name, path: STATUS, signal }),
+    queryMemberDirectly(reader, { name, path: HEALTH, signal }),
   ]);
   return {
     name,
@@ -66,7 +66,7 @@ export function createMemberQuery(
 ) {
   const startedAt = remembered({
     look: async (signal) => {
-      const { outcome, seen } = await askAlone(reader, { name, path: STATUS, signal });
+      const { outcome, seen } = await queryMemberDirectly(reader, { name, path: STATUS, signal });
       return startOf(outcome, seen);
     },
     everyMs,
@@ -75,7 +75,7 @@ export function createMemberQuery(
   });
   return async (tier: Tier, signal?: AbortSignal): Promise<Omit<PdMember, 'witness'>> => {
     const look = async (): Promise<Reading<Pulse>> => {
-      const { outcome, seen } = await askAlone(reader, { name, path: HEALTH, signal });
+      const { outcome, seen } = await queryMemberDirectly(reader, { name, path: HEALTH, signal });
       const quorum = quorumOf(outcome, seen);
       const reach = reachOf(outcome);
       // A 503 with etcd's own body comes from a running process that sees no quorum.
@@ -92,7 +92,7 @@ export function createMemberQuery(
 }
 
 /** Fetches PD's own health report for members that Medic cannot reach. */
-export async function askPdForOthers<T extends Pick<PdMember, 'name' | 'reach' | 'quorum'>>(
+export async function fillMemberHealthFromPd<T extends Pick<PdMember, 'name' | 'reach' | 'quorum'>>(
   reader: PdReader,
   members: readonly T[],
   signal?: AbortSignal,
@@ -113,7 +113,7 @@ const seenOf = ({ observedAt, source }: Reading<unknown>): Seen => ({ at: observ
 const STATUS = '/pd/api/v1/status';
 const HEALTH = '/health';
 
-async function askAlone(
+async function queryMemberDirectly(
   { pd, clock }: PdReader,
   { name, path, signal }: { readonly name: string; readonly path: string; readonly signal?: AbortSignal | undefined },
 ) {

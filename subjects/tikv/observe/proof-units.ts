@@ -5,7 +5,7 @@ import type { CauseName } from '../causes.js';
 import type { TikvInventory } from '../inventory.js';
 
 /** The units whose hosts are queried. */
-export interface AskedUnits {
+export interface UnitsToQuery {
   /** Units whose process status is checked. */
   readonly processes: readonly Service[];
   /** Units whose hosts are inspected for faults. */
@@ -37,7 +37,7 @@ const OF_PD: readonly string[] = ['pd-stale', 'foreign-scheduler', 'scheduling-s
  * hosts. Includes the repaired node, the PD members if the cause is in PD, and unresponsive nodes, which an operator
  * may have stopped.
  */
-export function unitsForProof(cause: Cause, { units, inventory, answering }: KnownUnits): AskedUnits {
+export function unitsForProof(cause: Cause, { units, inventory, answering }: KnownUnits): UnitsToQuery {
   const own = units.find(({ node }) => node === cause.target);
   const isPd = ({ node }: Service) => inventory.pd.some(({ name }) => name === node);
   const isOfPd = !own || isPd(own) || OF_PD.includes(cause.class);

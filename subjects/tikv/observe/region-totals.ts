@@ -21,7 +21,7 @@ const METRICS_MS = 60_000;
 /** Up to this many regions, PD's region lists are small enough to fetch. */
 const FEW_REGIONS = 1_000;
 
-export interface RegionsAsked {
+export interface RegionTotalsQuery {
   /** Name of the PD leader, or `null` if there is none. */
   readonly leader: string | null;
   /** Fetches the stores. Called after the region count is known, so that the leader counts are not older than it. */
@@ -58,7 +58,7 @@ export function createRegionTotals({ reader, everyMs, doors }: RegionTotalsOptio
     return amiss.peers;
   }
 
-  return async (tier: Tier, { leader, stores }: RegionsAsked, signal?: AbortSignal) => {
+  return async (tier: Tier, { leader, stores }: RegionTotalsQuery, signal?: AbortSignal) => {
     const total = mapReading(await countAll(tier, signal), ({ count }) => count);
     const [listed, peers] = await Promise.all([stores(), amissNow(tier, leader, total, signal)]);
     if (last?.total.observedAt !== total.observedAt || !last.withLeader.known)

@@ -1,6 +1,6 @@
 import { mapReading } from '../../../src/domain/monitor/reading.js';
 import type { Scheduling } from '../picture.js';
-import { askPdForHeld, askPdForLimits, askPdForPaused, askPdForSchedulers } from '../services.js';
+import { buildSchedulerStoresQuery, buildScheduleConfigQuery, buildPausedSchedulersQuery, buildSchedulersQuery } from '../services.js';
 import { createReplicaRulesQuery } from './copy-rules.js';
 import { type PdReader, readPd } from './pd-readings.js';
 import { heldStoresSchema, scheduleConfigSchema, schedulerNamesSchema } from './pd-schemas.js';
@@ -26,9 +26,9 @@ export function createSchedulingQuery(reader: PdReader, everyMs: number): Tiered
 
 async function ordersTo(reader: PdReader, signal?: AbortSignal): Promise<Omit<Scheduling, 'copies'>> {
   const [schedulers, paused, config] = await Promise.all([
-    readPd(reader, { path: askPdForSchedulers().path, schema: schedulerNamesSchema, signal }),
-    readPd(reader, { path: askPdForPaused().path, schema: schedulerNamesSchema, signal }),
-    readPd(reader, { path: askPdForLimits().path, schema: scheduleConfigSchema, signal }),
+    readPd(reader, { path: buildSchedulersQuery().path, schema: schedulerNamesSchema, signal }),
+    readPd(reader, { path: buildPausedSchedulersQuery().path, schema: schedulerNamesSchema, signal }),
+    readPd(reader, { path: buildScheduleConfigQuery().path, schema: scheduleConfigSchema, signal }),
   ]);
   return {
     schedulers,
@@ -58,7 +58,7 @@ async function heldStores(
   if (!schedulers.known) return schedulers;
   const names = schedulers.value.filter((name) => HOLD_STORES.test(name));
   const lists = await Promise.all(
-    names.map((name) => readPd(reader, { path: askPdForHeld(name).path, schema: heldStoresSchema, signal })),
+    names.map((name) => readPd(reader, { path: buildSchedulerStoresQuery(name).path, schema: heldStoresSchema, signal })),
   );
   const missing = lists.find((list) => !list.known);
   if (missing && !missing.known) return missing;

@@ -6,7 +6,7 @@ import type { InventoryStore, TikvInventory } from '../inventory.js';
 import { doesAnswer } from '../picture/look-up.js';
 import type { ClientPort, Reach, Store } from '../picture.js';
 import { knock } from './client-port.js';
-import { askHttp, type HttpAccess, getStatusEndpoint } from './http.js';
+import { sendHttpRequest, type HttpAccess, getStatusEndpoint } from './http.js';
 import { reachOf, withWitness } from './pd-members.js';
 import type { PdStoreEntry } from './pd-schemas.js';
 import { readStores, type StoreNames } from './pd-stores.js';
@@ -35,7 +35,7 @@ export interface StorePorts {
 export async function observeStorePorts(options: StorePortOptions, signal?: AbortSignal): Promise<ReadonlyMap<string, StorePorts>> {
   const looks = options.inventory.stores.map(async (store): Promise<[string, StorePorts]> => {
     const [reach, clientPort] = await Promise.all([
-      askStatus(options, store, signal),
+      queryStatusPort(options, store, signal),
       tryClientPort(options, store, signal),
     ]);
     return [store.name, { reach, clientPort }];
@@ -43,14 +43,14 @@ export async function observeStorePorts(options: StorePortOptions, signal?: Abor
   return new Map(await Promise.all(looks));
 }
 
-function askStatus(
+function queryStatusPort(
   { requestMs, clock, access, ports, goodForMs }: StorePortOptions,
   { name, statusAddress }: InventoryStore,
   signal?: AbortSignal,
 ): Promise<Reading<Reach>> {
   const look = async () => {
     const door = getStatusEndpoint(statusAddress, access?.());
-    const outcome = await askHttp({ ...door, method: 'GET', path: '/status', deadlineMs: requestMs, signal });
+    const outcome = await sendHttpRequest({ ...door, method: 'GET', path: '/status', deadlineMs: requestMs, signal });
     return known(reachOf(outcome), { at: instant(clock()), source: `${name} GET /status` });
   };
   return ports.ask({ port: `status ${statusAddress}`, look, isOpen: doesAnswer, goodForMs });

@@ -1,7 +1,7 @@
 import { type Finding, fix, ok, unreachable, wordsOf } from '../../../src/domain/finding.js';
 import type { Reading } from '../../../src/domain/monitor/reading.js';
 import { type Discovered, discover } from '../observe/discover.js';
-import { askHttp, type HttpAccess, type HttpOutcome } from '../observe/http.js';
+import { sendHttpRequest, type HttpAccess, type HttpOutcome } from '../observe/http.js';
 import { describe } from '../observe/pd-client.js';
 import { isMixed } from '../picture/versions.js';
 import { PROFILES } from '../profiles.js';
@@ -52,7 +52,7 @@ interface Endpoint {
 }
 
 async function observeEndpoint(origin: string, access: HttpAccess, now: () => number): Promise<Endpoint> {
-  const outcome = await askHttp({ origin, method: 'GET', path: '/pd/api/v1/members', deadlineMs: requestMs, access });
+  const outcome = await sendHttpRequest({ origin, method: 'GET', path: '/pd/api/v1/members', deadlineMs: requestMs, access });
   const found = await discover({
     endpoints: [origin],
     access: () => access,
@@ -122,7 +122,7 @@ async function observeHealth(
   { access, now }: Reached,
 ): Promise<Health> {
   const began = now();
-  const outcome = await askHttp({ origin: clientUrl, method: 'GET', path: '/health', deadlineMs: requestMs, access });
+  const outcome = await sendHttpRequest({ origin: clientUrl, method: 'GET', path: '/health', deadlineMs: requestMs, access });
   return { name, outcome, offsetMs: outcome.kind === 'answered' ? offsetOf(outcome.date, (began + now()) / 2) : null };
 }
 

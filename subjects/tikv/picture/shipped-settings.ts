@@ -1,7 +1,7 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { ShippedSettings } from '../../../src/subject/protocol.js';
 
-const ask = (path: string): HttpCall => ({ kind: 'http', api: 'pd', method: 'GET', path });
+const buildPdQuery = (path: string): HttpCall => ({ kind: 'http', api: 'pd', method: 'GET', path });
 
 /** What decides how PD treats a cluster. The rest of its settings name this very process. */
 const SECTIONS = ['schedule', 'replication', 'pd-server'] as const;
@@ -11,7 +11,7 @@ const NOT_COMPARED = /^(store-limit|schedulers-|max-merge-region-keys$|dashboard
 
 /** PD tells both: its settings, and those of a PD that was started without any. */
 export const SHIPPED_SETTINGS: ShippedSettings = {
-  asks: [ask('/pd/api/v1/config'), ask('/pd/api/v1/config/default')],
+  asks: [buildPdQuery('/pd/api/v1/config'), buildPdQuery('/pd/api/v1/config/default')],
   compare: ([now, shipped]) =>
     SECTIONS.flatMap((section) => {
       const [ours, theirs] = [sectionOf(now, section), sectionOf(shipped, section)];

@@ -7,7 +7,7 @@ import { type Told, toldLog, toldStatus, toldStatuses } from '../../shared/proce
 import { reachFromWords } from '../picture/words.js';
 import type { Reach, TikvState } from '../picture.js';
 import { managerOf, processOf } from '../processes.js';
-import { askStatusPort } from '../services.js';
+import { buildStatusPortQuery } from '../services.js';
 
 type TikvFacts = Facts<TikvState>;
 
@@ -25,7 +25,7 @@ export const logOf = (facts: TikvFacts, node: Target): Told<LogEnd> =>
 
 /** How the status port met the look. */
 export function toldByPort(facts: TikvFacts, node: Target): Told<Reach> {
-  const answer = facts.answer(askStatusPort(node));
+  const answer = facts.answer(buildStatusPortQuery(node));
   if (!answer) return { value: null, id: null, why: 'the status port was not asked yet' };
   const { id, exit, durationMs, failure } = answer.evidence;
   const value: Reach =

@@ -2,7 +2,7 @@ import { type Call, callBytes } from '../../../src/domain/diagnosis/query.js';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
 import type { TikvState } from '../picture.js';
 import { RULES } from '../rules.js';
-import { askPdForSchedulers, askPdMembers } from '../services.js';
+import { buildSchedulersQuery, buildPdMembersQuery } from '../services.js';
 
 /**
  * `Subject.firstLooks`: what tells the suspects of the first rule that matches apart, then who leads PD and what it is told to
@@ -14,7 +14,7 @@ export function getInitialQueries(violations: readonly Violation[], picture: Tik
     if (target === null) continue;
     const looks = rule.suspects(target, picture).flatMap((suspect) => suspect.looks);
     return [
-      ...new Map([...looks, askPdMembers(), askPdForSchedulers()].map((call) => [callBytes(call), call])).values(),
+      ...new Map([...looks, buildPdMembersQuery(), buildSchedulersQuery()].map((call) => [callBytes(call), call])).values(),
     ];
   }
   return [];

@@ -8,7 +8,7 @@ import {
   resetsIn,
   type UnsteadyLink,
 } from '../../shared/host-diagnostics/link.js';
-import { askHostState, askWhoResets } from '../../shared/host-diagnostics/state.js';
+import { buildHostStateQuery, buildLinkResetsQuery } from '../../shared/host-diagnostics/state.js';
 import type { Service } from '../../shared/processes/manager.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import { timesOf } from '../picture/look-up.js';
@@ -23,8 +23,8 @@ export const flappingLinkOf = (picture: TikvState, node: Target): UnsteadyLink |
 
 /** The host of a node loses its network again and again. What takes the interface down there is looked for only then. */
 export function linkFlapping({ node, host, sudo }: Service, picture: TikvState): CandidateCause<TikvState> {
-  const look = askHostState({ host, sudo }, PROGRAMS);
-  const origin = askWhoResets(host);
+  const look = buildHostStateQuery({ host, sudo }, PROGRAMS);
+  const origin = buildLinkResetsQuery(host);
   const isFound = flappingLinkOf(picture, node) !== undefined;
   return {
     cause: { class: 'link-flapping', target: node },

@@ -1,7 +1,7 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
 import type { RepairPlan, CandidateCause } from '../../../src/subject/protocol.js';
-import { askHostState, askNft, askWhoFilters } from '../../shared/host-diagnostics/state.js';
+import { buildHostStateQuery, buildNftQuery, buildFirewallJobsQuery } from '../../shared/host-diagnostics/state.js';
 import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
 import { targetOf } from '../actions/obstacles.js';
 import type { CauseName } from '../causes.js';
@@ -33,11 +33,11 @@ export function withObstacles(
   const node = whereObstructed(picture, store);
   const unit = picture.units?.find((one) => one.node === node);
   if (!unit || !picture.hosts) return suspects;
-  const look = askHostState(unit, PROGRAMS);
+  const look = buildHostStateQuery(unit, PROGRAMS);
   const { obstacles } = checkObstacles(picture, node, 'packet-filter');
   const isOfNft = obstacles.some(({ removal }) => removal?.remove.startsWith('nft '));
   return [
-    buildHostFaultCandidate('packet-filter', { store, node, picture, look: isOfNft ? askNft(unit) : look }),
+    buildHostFaultCandidate('packet-filter', { store, node, picture, look: isOfNft ? buildNftQuery(unit) : look }),
     buildHostFaultCandidate('slow-queue', { store, node, picture, look }),
     linkFlapping(unit, picture),
     ...suspects.map((suspect) =>
@@ -105,7 +105,7 @@ function buildHostFaultCandidate(kind: ObstacleKind, { store, node, picture, loo
   const { what, decides } = WORDS[kind];
   const found = listForRepair(picture, { store, node, kind });
   const isRule = kind === 'packet-filter' && found.length > 0;
-  const origin = isRule ? askWhoFilters(look.host) : null;
+  const origin = isRule ? buildFirewallJobsQuery(look.host) : null;
   return {
     cause: { class: kind, target: node },
     claim: `a ${what} on ${node} stands between it and others`,

@@ -5,7 +5,7 @@ import { brakesIn, brakeWords, forgottenSchedulers } from '../picture/orders.js'
 import { isFreshlyUp, pdOpinionOf } from '../picture/pd-opinion.js';
 import { leaderLossOf } from '../picture/trends.js';
 import type { TikvState } from '../picture.js';
-import { askPdForLimits, askPdForPaused, askPdForSchedulers } from '../services.js';
+import { buildScheduleConfigQuery, buildPausedSchedulersQuery, buildSchedulersQuery } from '../services.js';
 import { citationOf } from './answers.js';
 import { brakeSteps, removals } from './order-cures.js';
 
@@ -19,14 +19,14 @@ export function listSchedulingCandidates(picture: TikvState): readonly TikvCandi
     {
       cause: { class: 'foreign-scheduler', target: 'cluster' },
       claim: 'a scheduler that somebody added moves leaders',
-      looks: [askPdForSchedulers()],
+      looks: [buildSchedulersQuery()],
       assess: assessForeign,
       ...(foreign ? { cure: foreign } : {}),
     },
     {
       cause: { class: 'scheduling-stopped', target: 'cluster' },
       claim: 'PD is told not to schedule',
-      looks: [askPdForPaused(), askPdForLimits()],
+      looks: [buildPausedSchedulersQuery(), buildScheduleConfigQuery()],
       assess: assessStopped,
       isNeeded: isImportLike(picture),
       ...(brakes ? { cure: brakes } : {}),
@@ -63,7 +63,7 @@ function buildUnblockRepair(picture: TikvState): RepairPlan | null {
 
 function assessForeign(facts: TikvFacts): Assessment {
   const foreign = forgottenSchedulers(facts.picture);
-  const ids = [facts.pictureId, citationOf(facts, askPdForSchedulers())];
+  const ids = [facts.pictureId, citationOf(facts, buildSchedulersQuery())];
   if (foreign === null) return untold(facts, 'PD did not tell its schedulers', "PD's `GET /pd/api/v1/schedulers`");
   if (foreign.length === 0) return refuted('PD has only its own schedulers', { against: ids });
   const words = `PD has ${foreign.join(', ')}, which somebody added`;
@@ -72,7 +72,7 @@ function assessForeign(facts: TikvFacts): Assessment {
 
 function assessStopped(facts: TikvFacts): Assessment {
   const brakes = brakesIn(facts.picture);
-  const ids = [facts.pictureId, citationOf(facts, askPdForPaused()), citationOf(facts, askPdForLimits())];
+  const ids = [facts.pictureId, citationOf(facts, buildPausedSchedulersQuery()), citationOf(facts, buildScheduleConfigQuery())];
   if (brakes === null)
     return untold(
       facts,

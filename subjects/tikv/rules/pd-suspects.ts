@@ -13,7 +13,7 @@ import { doesAnswer, pdNamed, timesOf } from '../picture/look-up.js';
 import { youthOfLeader } from '../picture/pd-opinion.js';
 import type { TikvState } from '../picture.js';
 import { processOf } from '../processes.js';
-import { askEtcdHealth, askPdMembers } from '../services.js';
+import { buildEtcdHealthQuery, buildPdMembersQuery } from '../services.js';
 import { citationOf, toldByHost } from './answers.js';
 import { crashLoop } from './crash-loop.js';
 import { resume, startMember } from './cures.js';
@@ -26,14 +26,14 @@ export function pdStale(): TikvCandidate {
   return {
     cause: { class: 'pd-stale', target: 'pd' },
     claim: 'a new PD leader does not know the stores yet',
-    looks: [askPdMembers()],
+    looks: [buildPdMembersQuery()],
     assess: (facts) => assessStale(facts),
   };
 }
 
 function assessStale(facts: TikvFacts): Assessment {
   const { leadership } = facts.picture.vitals;
-  const grounds = [facts.pictureId, citationOf(facts, askPdMembers())];
+  const grounds = [facts.pictureId, citationOf(facts, buildPdMembersQuery())];
   if (!leadership.known) return open(0.2, `PD unreadable: ${leadership.reason}`);
   const youth = youthOfLeader(facts.picture, timesOf(facts.picture).disconnectedMs);
   if (youth !== null) return tooEarly(0.5, youth, { for: grounds });
@@ -46,9 +46,9 @@ function assessStale(facts: TikvFacts): Assessment {
 export const pdDataLost = (): TikvCandidate => ({
   cause: { class: 'pd-data-lost', target: 'pd' },
   claim: 'PD has lost its data, or belongs to another cluster',
-  looks: [askPdMembers()],
+  looks: [buildPdMembersQuery()],
   assess(facts) {
-    const grounds = [facts.pictureId, citationOf(facts, askPdMembers())];
+    const grounds = [facts.pictureId, citationOf(facts, buildPdMembersQuery())];
     const changed = describeClusterIdChange(facts.picture);
     if (changed === null) return open(0.2, 'PD no longer reports another cluster ID');
     return supported(0.95, `${changed}. ${RECOVERY_ADVICE}`, { for: grounds });
@@ -66,7 +66,7 @@ export function listMemberCandidates(member: Target, picture: TikvState): readon
     {
       cause: { class: 'pd-member-dead', target: member },
       claim: `the process of ${member} died`,
-      looks: [status, askEtcdHealth(member)],
+      looks: [status, buildEtcdHealthQuery(member)],
       assess: (facts) => assessDead(factsOf(facts, member)),
       cure: startMember(member),
     },

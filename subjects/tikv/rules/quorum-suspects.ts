@@ -7,7 +7,7 @@ import { pdNamed } from '../picture/look-up.js';
 import { membersInQuorum, memberWords, pdMajority } from '../picture/pd-quorum.js';
 import type { TikvState } from '../picture.js';
 import { processOf } from '../processes.js';
-import { askEtcdHealth } from '../services.js';
+import { buildEtcdHealthQuery } from '../services.js';
 import { toldByHost } from './answers.js';
 import { lastWords } from './crash-loop.js';
 import { bringBack } from './cures.js';
@@ -33,7 +33,7 @@ export function quorumLost(picture: TikvState): TikvCandidate {
     looks: [
       ...members.map((name) => processOf(picture, name).status),
       ...members.map((name) =>
-        witnessIn(picture, name)?.state === 'exited' ? processOf(picture, name).log : askEtcdHealth(name),
+        witnessIn(picture, name)?.state === 'exited' ? processOf(picture, name).log : buildEtcdHealthQuery(name),
       ),
     ],
     assess: (facts) => assessQuorum(facts, members),

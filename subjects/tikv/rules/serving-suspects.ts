@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { Assessment, Facts, CandidateCause } from '../../../src/subject/protocol.js';
-import { askForStrays } from '../../shared/host-diagnostics/state.js';
+import { buildStrayFilesQuery } from '../../shared/host-diagnostics/state.js';
 import { ageWords } from '../../shared/verdicts/age.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import { freeRatioOf } from '../picture/free-space.js';
@@ -13,7 +13,7 @@ import { clientPortWords, reachWords } from '../picture/words.js';
 import type { TikvState } from '../picture.js';
 import { processOf } from '../processes.js';
 import { PROFILES } from '../profiles.js';
-import { askPdAboutStore, askStatusPort, idInPd } from '../services.js';
+import { buildStoreQuery, buildStatusPortQuery, idInPd } from '../services.js';
 import { citationOf, toldByHost, toldByPort } from './answers.js';
 import { moveAside, takeBack } from './cures.js';
 import { isYoung, youthOf } from './youth.js';
@@ -26,7 +26,7 @@ export function grpcPaused(store: Target, picture: TikvState): TikvCandidate {
   return {
     cause: { class: 'grpc-paused', target: store },
     claim: `${store} takes no connections of clients and peers`,
-    looks: [processOf(picture, store).status, askStatusPort(store)],
+    looks: [processOf(picture, store).status, buildStatusPortQuery(store)],
     assess: (facts) => assessPaused(facts, store),
   };
 }
@@ -64,7 +64,7 @@ function assessPaused(facts: TikvFacts, store: Target): Assessment {
  * its last region has left it is too late.
  */
 export function storeOffline(store: Target, picture: TikvState): TikvCandidate {
-  const look = askPdAboutStore(idInPd(picture, store));
+  const look = buildStoreQuery(idInPd(picture, store));
   const pd = storeNamed(picture, store)?.pd;
   // Who is dead stays away: the removal is what gives its regions their copies back.
   const before = storeNamed(picture, store);
@@ -105,10 +105,10 @@ const leftBehindWords = (
   `told. Once nobody wants it back, take it out of PD (${deletion(id)})`;
 
 export function diskFull(store: Target, picture: TikvState): TikvCandidate {
-  const look = askPdAboutStore(idInPd(picture, store));
+  const look = buildStoreQuery(idInPd(picture, store));
   const host = hostWithFullVolume(picture, store);
   const strays = straysOf(picture, store);
-  const hostLook = host && askForStrays(host.name, host.volume);
+  const hostLook = host && buildStrayFilesQuery(host.name, host.volume);
   return {
     cause: { class: 'disk-full', target: store },
     claim: `the disk of ${store} is nearly full`,

@@ -16,7 +16,7 @@ import {
 import { reachWords } from '../picture/words.js';
 import type { Reach, ScoreRise, TikvState } from '../picture.js';
 import { processOf } from '../processes.js';
-import { askPdAboutStore, askStatusPort } from '../services.js';
+import { buildStoreQuery, buildStatusPortQuery } from '../services.js';
 import { toldByHost, toldByPort } from './answers.js';
 
 type TikvFacts = Facts<TikvState>;
@@ -31,7 +31,7 @@ const HOST_DISK = 'on the host: the latency of the disk (`iostat -x`)';
 export function listSlowStoreCandidates(store: Target, picture: TikvState): readonly TikvCandidate[] {
   const pd = storeNamed(picture, store)?.pd;
   const id = pd?.known ? (pd.value?.id ?? null) : null;
-  const looks = [processOf(picture, store).status, askStatusPort(store), askPdAboutStore(id)];
+  const looks = [processOf(picture, store).status, buildStatusPortQuery(store), buildStoreQuery(id)];
   const suspect = (name: string, claim: string, assess: (sight: Sight) => Assessment): TikvCandidate => ({
     cause: { class: name, target: store },
     claim,

@@ -15,7 +15,7 @@ import { deafMs, leaderLossOf, networkTroubleOf } from '../picture/trends.js';
 import { reachWords } from '../picture/words.js';
 import type { Store, TikvState } from '../picture.js';
 import { processOf } from '../processes.js';
-import { askPdAboutStore, askStatusPort } from '../services.js';
+import { buildStoreQuery, buildStatusPortQuery } from '../services.js';
 import { citationOf, toldByHost, toldByLog, toldByPort } from './answers.js';
 import { crashLoop } from './crash-loop.js';
 import { resume } from './cures.js';
@@ -62,7 +62,7 @@ function processDead(store: Target, picture: TikvState): TikvCandidate {
   return {
     cause: cause('process-dead', store),
     claim: `the process of ${store} died`,
-    looks: [status, log, askStatusPort(store), askPdAboutStore(pdIdOf(picture, store))],
+    looks: [status, log, buildStatusPortQuery(store), buildStoreQuery(pdIdOf(picture, store))],
     assess: (facts) => assessDead(facts, store),
     cure: {
       title: `start the store ${store}`,
@@ -118,7 +118,7 @@ function processFrozen(store: Target, picture: TikvState): TikvCandidate {
   return {
     cause: cause('process-frozen', store),
     claim: `the process of ${store} is there but does not run`,
-    looks: [processOf(picture, store).status, askStatusPort(store)],
+    looks: [processOf(picture, store).status, buildStatusPortQuery(store)],
     assess: (facts) => assessFrozen(facts, store),
     cure: resume(store, 'the status port of a process that runs'),
   };
@@ -160,7 +160,7 @@ function linkLoss(store: Target, picture: TikvState): TikvCandidate {
   return {
     cause: cause('link-loss', store),
     claim: `${store} runs but is cut off`,
-    looks: [processOf(picture, store).status, askStatusPort(store), askPdAboutStore(pdIdOf(picture, store))],
+    looks: [processOf(picture, store).status, buildStatusPortQuery(store), buildStoreQuery(pdIdOf(picture, store))],
     assess: (facts) => assessLink(facts, store),
   };
 }
@@ -246,5 +246,5 @@ function pdIdOf(picture: TikvState, name: Target): string | null {
 }
 
 function getPdStoreEvidenceId(facts: TikvFacts, store: Target) {
-  return citationOf(facts, askPdAboutStore(pdIdOf(facts.picture, store)));
+  return citationOf(facts, buildStoreQuery(pdIdOf(facts.picture, store)));
 }

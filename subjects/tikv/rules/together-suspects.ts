@@ -3,7 +3,7 @@ import { open, refuted, supported, undecided } from '../../shared/verdicts/asses
 import { doesAnswer } from '../picture/look-up.js';
 import { pdOpinionOf } from '../picture/pd-opinion.js';
 import type { TikvState } from '../picture.js';
-import { askPdForStores } from '../services.js';
+import { buildStoresQuery } from '../services.js';
 import { citationOf } from './answers.js';
 import { pdStale } from './pd-suspects.js';
 
@@ -14,13 +14,13 @@ export const listClusterWideCandidates = (): readonly CandidateCause<TikvState>[
   {
     cause: { class: 'pd-stale', target: 'cluster' },
     claim: 'PD does not take the heartbeats of its stores',
-    looks: [askPdForStores()],
+    looks: [buildStoresQuery()],
     assess: assessDeafPd,
   },
   {
     cause: { class: 'link-loss', target: 'cluster' },
     claim: 'what all stores share is gone: a network, or power',
-    looks: [askPdForStores()],
+    looks: [buildStoresQuery()],
     assess: assessShared,
   },
   pdStale(),
@@ -49,7 +49,7 @@ function countIn(picture: TikvState): Count {
 const knowsAllStores = (picture: TikvState): boolean =>
   picture.vitals.stores.every((store) => pdOpinionOf(picture, store).kind !== 'unknown');
 
-const groundsOf = (facts: TikvFacts) => [facts.pictureId, citationOf(facts, askPdForStores())];
+const groundsOf = (facts: TikvFacts) => [facts.pictureId, citationOf(facts, buildStoresQuery())];
 
 function assessDeafPd(facts: TikvFacts): Assessment {
   const { silent, answering, leaders } = countIn(facts.picture);

@@ -6,7 +6,7 @@ import type { CauseName } from '../causes.js';
 import { isFreshlyUp, pdOpinionOf } from '../picture/pd-opinion.js';
 import type { TikvState } from '../picture.js';
 import { managerOf } from '../processes.js';
-import { askPdForStores } from '../services.js';
+import { buildStoresQuery } from '../services.js';
 import { citationOf, toldByOneHost } from './answers.js';
 
 type TikvFacts = Facts<TikvState>;
@@ -16,8 +16,8 @@ type TikvFacts = Facts<TikvState>;
  * one host has all nodes, one to it, before an order to PD is changed. A store that turns out to be hit has a ticket of its own.
  */
 export function listUpstreamCandidates(picture: TikvState): readonly CandidateCause<TikvState>[] {
-  const host = askOneHost(picture);
-  const looks = [...(host ? [host] : []), askPdForStores()];
+  const host = buildSingleHostQuery(picture);
+  const looks = [...(host ? [host] : []), buildStoresQuery()];
   const suspect = (name: CauseName, claim: string, assess: (facts: TikvFacts) => Assessment) => ({
     cause: { class: name, target: 'cluster' },
     claim,
@@ -31,19 +31,19 @@ export function listUpstreamCandidates(picture: TikvState): readonly CandidateCa
   ];
 }
 
-function askOneHost(picture: TikvState) {
+function buildSingleHostQuery(picture: TikvState) {
   const [question, ...others] = managerOf(picture).everyNode();
   return question && others.length === 0 ? question : null;
 }
 
 function assessProcesses(facts: TikvFacts, wrong: ProcessStatus['state']): Assessment {
-  const host = askOneHost(facts.picture);
+  const host = buildSingleHostQuery(facts.picture);
   const hosts = host ? toldByOneHost(facts, host) : getStatusesFromState(facts);
   if (!hosts.value) return byHeartbeats(facts) ?? open(0.2, hosts.why);
   const hit = [...hosts.value].filter(([, { state }]) => state === wrong);
   if (hit.length === 0)
     return refuted(`the host shows none of ${hosts.value.size} nodes ${wrong}`, {
-      against: [hosts.id, ...(host ? [] : [citationOf(facts, askPdForStores())])],
+      against: [hosts.id, ...(host ? [] : [citationOf(facts, buildStoresQuery())])],
     });
   return open(0.4, hit.map(([node, status]) => `${node} ${statusWords(status)}`).join(', '), { for: [hosts.id] });
 }
@@ -59,7 +59,7 @@ function getStatusesFromState({ picture, pictureId: id }: TikvFacts): Told<Reado
 
 /** Where no host tells: a process that has just sent a heartbeat runs. */
 function byHeartbeats(facts: TikvFacts): Assessment | null {
-  const asked = citationOf(facts, askPdForStores());
+  const asked = citationOf(facts, buildStoresQuery());
   const { picture, pictureId } = facts;
   const isHeard = picture.vitals.stores.every((store) => isFreshlyUp(picture, pdOpinionOf(picture, store)));
   if (asked === null || !isHeard) return null;
@@ -68,7 +68,7 @@ function byHeartbeats(facts: TikvFacts): Assessment | null {
 
 function assessLinks(facts: TikvFacts): Assessment {
   const { picture, pictureId } = facts;
-  const asked = citationOf(facts, askPdForStores());
+  const asked = citationOf(facts, buildStoresQuery());
   const unheard = picture.vitals.stores.filter((store) => !isFreshlyUp(picture, pdOpinionOf(picture, store)));
   if (asked === null) return open(0.2, 'PD was not asked for its stores yet');
   if (unheard.length === 0) return refuted('PD has fresh heartbeats of every store', { against: [asked, pictureId] });

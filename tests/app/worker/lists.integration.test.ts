@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { openInstance } from '../../../app/instance/process/instance.js';
-import { askLists } from '../../../app/worker/ask-worker.js';
+import { fetchWorkerLists } from '../../../app/worker/ask-worker.js';
 import { listsFile, serveLists } from '../../../app/worker/lists.js';
 import { withHome } from '../../src/evidence/home.js';
 import { verbs } from '../cli/verbs.js';
@@ -57,6 +57,6 @@ describe('the lists of a worker', () => {
     ['fails', () => Promise.reject(new Error('unavailable'))],
     ['is silent', () => new Promise<never>(() => {})],
   ])('are none, and not empty, when Temporal %s', (_, running) =>
-    withWorker(running, async (home) => expect(await askLists(home, ['running', 'desks'])).toBeNull()),
+    withWorker(running, async (home) => expect(await fetchWorkerLists(home, ['running', 'desks'])).toBeNull()),
   );
 });

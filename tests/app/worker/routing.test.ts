@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { loadAgents } from '../../../app/agents/agents.js';
-import type { Asked } from '../../../app/agents/errand.js';
+import type { AgentRunRequest } from '../../../app/agents/errand.js';
 import { keepBuilds } from '../../../app/worker/builds.js';
 import { alertsOfServices, createRouting } from '../../../app/worker/routing.js';
 import { readWebhook } from '../../../src/agents/events/alertmanager.js';
@@ -30,7 +30,7 @@ const NOTIFICATION: Notification = {
   next: 'medic show tikv/7',
 };
 
-let started: Asked[] = [];
+let started: AgentRunRequest[] = [];
 let reported: Alert[] = [];
 let ended: Set<string>;
 let foreign: boolean;
@@ -82,7 +82,7 @@ describe('what the intake is sent', () => {
     expect(await github('github-run-passed')).toEqual({ because: 'the workflow ended as success' });
     expect(started).toEqual([]);
     expect(await github('github-run-failed')).toMatchObject({ ticket: 'ci-health/1' });
-    const [{ agent, material, askedBy }] = started as [Asked];
+    const [{ agent, material, askedBy }] = started as [AgentRunRequest];
     expect([agent.name, askedBy, material.length]).toEqual(['ci-health', null, 1]);
     const { workflow_runs: runs } = JSON.parse(material[0]?.text ?? '') as { workflow_runs: { conclusion: string }[] };
     expect(runs.map(({ conclusion }) => conclusion)).toEqual(['success', 'failure']);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { askQuorum } from '../../../src/policy/quorum.js';
+import { checkQuorum } from '../../../src/policy/quorum.js';
 import type { QuorumState } from '../../../src/policy/quorum-picture.js';
 import { NOW, SEEN_AT } from './cluster.js';
 
@@ -82,7 +82,7 @@ describe('the quorum kernel, against a model of every small cluster', () => {
         for (const act of acts) {
           const world = { states: new Map(ids.map((id, at) => [id, states[at] as State])), groups, ...act };
           const model = modelOf(world);
-          const { kind } = askQuorum({ picture: pictureOf(world), influence: act, now: NOW, maxPictureAgeMs: 5_000 });
+          const { kind } = checkQuorum({ picture: pictureOf(world), influence: act, now: NOW, maxPictureAgeMs: 5_000 });
           seen.set(model, (seen.get(model) ?? 0) + 1);
           if (kind !== model)
             differ.push(

@@ -2,15 +2,15 @@ import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import type { Verdict } from '../../../src/domain/monitor/reading.js';
 import { liesWithin } from '../../../src/policy/impaired.js';
-import { askQuorum, type QuorumAnswer, tightest } from '../../../src/policy/quorum.js';
+import { checkQuorum, type QuorumAnswer, tightest } from '../../../src/policy/quorum.js';
 import type { QuorumState } from '../../../src/policy/quorum-picture.js';
 import { cluster, group, member, NOW, SEEN_AT } from './cluster.js';
 
 const takeAway = (picture: QuorumState, ...victims: string[]): QuorumAnswer =>
-  askQuorum({ picture, influence: { touches: victims, takesAway: victims }, now: NOW, maxPictureAgeMs: 5_000 });
+  checkQuorum({ picture, influence: { touches: victims, takesAway: victims }, now: NOW, maxPictureAgeMs: 5_000 });
 
 const touch = (picture: QuorumState, ...touches: string[]): QuorumAnswer =>
-  askQuorum({ picture, influence: { touches, takesAway: [] }, now: NOW, maxPictureAgeMs: 5_000 });
+  checkQuorum({ picture, influence: { touches, takesAway: [] }, now: NOW, maxPictureAgeMs: 5_000 });
 
 describe('the quorum kernel', () => {
   it('lets one member go while nothing is impaired and every group is at full strength', () => {

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { createLocalHost } from '../../../src/host/local.js';
 import { createGitHost } from '../../../src/source/git-host.js';
-import { askChanged, askRunning } from '../../../src/source/revisions.js';
+import { fetchChangedFiles, fetchRunningRevisions } from '../../../src/source/revisions.js';
 import { newRepository, type Repository } from './repository.js';
 
 let repository: Repository;
@@ -31,7 +31,7 @@ const places = () => ({
   git: createGitHost({ repository: repository.path, dir: join(repository.beside, 'view'), path: PATH }),
 });
 const running = (words: string) =>
-  askRunning({ repository: '', running: `echo '${words}'`, configuration: [], schema: [] }, places());
+  fetchRunningRevisions({ repository: '', running: `echo '${words}'`, configuration: [], schema: [] }, places());
 
 describe('what runs', () => {
   it.each([
@@ -46,8 +46,8 @@ describe('what runs', () => {
     const ofLimiter = repository.commit('third', { 'limiter/limits.json': '{"a":2}' });
     repository.commit('somebody else', { 'other/limits.json': '3' });
     const source = { repository: repository.path, configuration: [], schema: [] };
-    expect(await askRunning({ ...source, within: 'limiter' }, places())).toEqual([ofLimiter]);
-    await expect(askRunning({ ...source, within: 'nobody' }, places())).rejects.toThrow('touches nobody');
+    expect(await fetchRunningRevisions({ ...source, within: 'limiter' }, places())).toEqual([ofLimiter]);
+    await expect(fetchRunningRevisions({ ...source, within: 'nobody' }, places())).rejects.toThrow('touches nobody');
     repository.git('reset', '--quiet', '--hard', now);
   });
 
@@ -57,7 +57,7 @@ describe('what runs', () => {
       '0123456789abcdef runs, which is not in the repository: fetch it there',
     );
     const failing = { repository: '', running: 'echo no such file; exit 3', configuration: [], schema: [] };
-    await expect(askRunning(failing, places())).rejects.toThrow(
+    await expect(fetchRunningRevisions(failing, places())).rejects.toThrow(
       '`echo no such file; exit 3` on app-1: exit 3, no such file',
     );
   });
@@ -65,7 +65,7 @@ describe('what runs', () => {
 
 it('tells what of configuration and schema changed, of this service alone', async () => {
   const source = { within: 'limiter', configuration: ['limits.json', 'neu ß.txt'], schema: ['schema'] };
-  expect(await askChanged(source, [old, now], places().git)).toEqual({
+  expect(await fetchChangedFiles(source, [old, now], places().git)).toEqual({
     configuration: ['limiter/limits.json', 'limiter/neu ß.txt'],
     schema: [],
   });

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { evidenceId } from '../../../src/domain/ids.js';
-import { askQuorum } from '../../../src/policy/quorum.js';
+import { checkQuorum } from '../../../src/policy/quorum.js';
 import type { Answer } from '../../../src/subject/protocol.js';
 import type { RedisState } from '../../../subjects/redis/picture.js';
 import { REDIS } from '../../../subjects/redis/subject.js';
@@ -80,7 +80,7 @@ describe('what is done about a Redis', () => {
 
   it('never takes the last copy of data away', () => {
     const ask = (seen: RedisState, victim: string) =>
-      askQuorum({
+      checkQuorum({
         ...{ picture: REDIS.quorum(seen), now: seen.at, maxPictureAgeMs: 1_000 },
         influence: { touches: [victim], takesAway: [victim] },
       });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { RoundTrip } from '../../../subjects/shared/host-diagnostics/round-trips.js';
-import { askHostState, type HostState, hostStateIn } from '../../../subjects/shared/host-diagnostics/state.js';
+import { buildHostStateQuery, type HostState, hostStateIn } from '../../../subjects/shared/host-diagnostics/state.js';
 import { CAUSES } from '../../../subjects/tikv/causes.js';
 import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { PROGRAMS } from '../../../subjects/tikv/processes.js';
@@ -30,7 +30,7 @@ function toldBy(told: Readonly<Record<string, Partial<HostState>>>): TikvState {
   };
 }
 
-const LOOK = { call: askHostState({ host: 'tikv-2', sudo: true }, PROGRAMS), exit: 0 };
+const LOOK = { call: buildHostStateQuery({ host: 'tikv-2', sudo: true }, PROGRAMS), exit: 0 };
 const deafTo = (store: string, hears: RoundTrip['hears']) => ({
   roundTrips: {
     medianMs: 0.1,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { askHostState, askWhoResets, hostStateIn } from '../../../subjects/shared/host-diagnostics/state.js';
+import { buildHostStateQuery, buildLinkResetsQuery, hostStateIn } from '../../../subjects/shared/host-diagnostics/state.js';
 import { ACTIONS } from '../../../subjects/tikv/actions.js';
 import { notInTheWay } from '../../../subjects/tikv/causes/trend-signs.js';
 import { CAUSES } from '../../../subjects/tikv/causes.js';
@@ -39,7 +39,7 @@ function cutOff(state = hostState()): TikvState {
 }
 
 const healthyBut = (shownOnHost: string): TikvState => cutOff(hostState({}, `${SHOWN}\n${shownOnHost}`));
-const look = (node: string) => askHostState({ host: `host-of-${node}`, sudo: true }, PROGRAMS);
+const look = (node: string) => buildHostStateQuery({ host: `host-of-${node}`, sudo: true }, PROGRAMS);
 const actionNamed = (name: string) => ACTIONS.find((action) => action.name === name)!;
 
 describe('a firewall rule', () => {
@@ -132,7 +132,7 @@ describe('a link that goes again and again', () => {
     const resets = '/etc/cron.d/net:* * * * * root ifdown eth0; ifup eth0';
     const found = board(withLinks([flapping]), [
       ...asked,
-      { call: askWhoResets('host-of-tikv-2'), exit: 0, body: resets },
+      { call: buildLinkResetsQuery('host-of-tikv-2'), exit: 0, body: resets },
     ]);
     expect(found['link-flapping/tikv-2']).toMatchObject({
       status: 'supported',

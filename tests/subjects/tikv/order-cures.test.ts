@@ -10,7 +10,7 @@ import { ACTIONS } from '../../../subjects/tikv/actions.js';
 import { UPSTREAM } from '../../../subjects/tikv/causes.js';
 import type { TikvState, Vitals } from '../../../subjects/tikv/picture.js';
 import { RULES } from '../../../subjects/tikv/rules.js';
-import { askPdForStores, askPdMembers } from '../../../subjects/tikv/services.js';
+import { buildStoresQuery, buildPdMembersQuery } from '../../../subjects/tikv/services.js';
 import { TIKV } from '../../../subjects/tikv/subject.js';
 import { tikvJudgeInput } from './judge-input.js';
 import { AT, died, fact, healthy, limits, nothing, pdStore, withStore, witness } from './pictures.js';
@@ -106,8 +106,8 @@ describe('what comes before an order to PD is changed', () => {
     JSON.stringify(['pd-0', 'tikv-0'].map((name) => ({ name, ...witness({ state }).value })));
   const answers = (state: 'running' | 'exited' = 'running'): Reply[] => [
     { call: LABCTL.everyNode()[0]!, exit: 0, body: nodes(state) },
-    { call: askPdForStores(), exit: 200, body: '{}' },
-    { call: askPdMembers(), exit: 200, body: '{}' },
+    { call: buildStoresQuery(), exit: 200, body: '{}' },
+    { call: buildPdMembersQuery(), exit: 200, body: '{}' },
   ];
   const upstream = (picture: TikvState, replies: readonly Reply[]) => {
     const found = board(picture, replies, ORDERS);

@@ -6,7 +6,7 @@ import { LABCTL } from '../../../subjects/shared/processes/labctl.js';
 import type { ProcessStatus } from '../../../subjects/shared/processes/status.js';
 import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { RULES } from '../../../subjects/tikv/rules.js';
-import { askStatusPort } from '../../../subjects/tikv/services.js';
+import { buildStatusPortQuery } from '../../../subjects/tikv/services.js';
 import { AT, died, witness } from './pictures.js';
 
 /** An answer to a look. */
@@ -46,8 +46,8 @@ export const host = (changes: Partial<ProcessStatus> = {}, node = 'tikv-2'): Rep
   body: JSON.stringify({ name: node, ...witness(changes).value }),
 });
 export const dead = (changes: Partial<ProcessStatus> = {}) => host(died(changes).value);
-export const refuses: Reply = { call: askStatusPort('tikv-2'), exit: null, failure: 'connection refused' };
-export const serves: Reply = { call: askStatusPort('tikv-2'), exit: 200 };
+export const refuses: Reply = { call: buildStatusPortQuery('tikv-2'), exit: null, failure: 'connection refused' };
+export const serves: Reply = { call: buildStatusPortQuery('tikv-2'), exit: 200 };
 
 /** What a rule thinks of its suspects, by the name of their cause. */
 export function board(

@@ -3,7 +3,7 @@ import { causeName } from '../../../src/domain/diagnosis/cause.js';
 import { fingerprint, type Violation } from '../../../src/domain/monitor/violation.js';
 import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { RULES } from '../../../subjects/tikv/rules.js';
-import { askPdAboutStore, askStatusPort } from '../../../subjects/tikv/services.js';
+import { buildStoreQuery, buildStatusPortQuery } from '../../../subjects/tikv/services.js';
 import {
   AT,
   died,
@@ -197,7 +197,7 @@ describe('a store that runs', () => {
   const cut = withStore(healthy(), 'tikv-2', silentPd);
 
   it('and answers, yet is silent for PD, has lost a link', () => {
-    const pd: Reply = { call: askPdAboutStore('3'), exit: 200, body: '{}' };
+    const pd: Reply = { call: buildStoreQuery('3'), exit: 200, body: '{}' };
     const found = board(cut, [host(), serves, pd]);
     expect(found['link-loss/tikv-2']).toMatchObject({ status: 'supported', for: ['e2', 'e3', 'e1', 'e4'] });
     expect(found['link-loss/tikv-2']!.because).toContain('it keeps its 10 leaders, so only its way to PD is cut');
@@ -218,7 +218,7 @@ describe('a store that runs', () => {
 
   it('and takes connections without answering is frozen if the host says so and it stays so, else undecided', () => {
     const silent: Reply = {
-      call: askStatusPort('tikv-2'),
+      call: buildStatusPortQuery('tikv-2'),
       exit: null,
       failure: 'connected, but no answer within 900 ms',
     };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { askQuorum } from '../../../src/policy/quorum.js';
+import { checkQuorum } from '../../../src/policy/quorum.js';
 import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { TIKV } from '../../../subjects/tikv/subject.js';
 import {
@@ -112,7 +112,7 @@ describe('the quorum picture', () => {
 describe('the quorum of a large cluster', () => {
   const SEEN = { now: healthy().at, maxPictureAgeMs: 3_000 };
   const takeAway = (placement: TikvState['placement'], target: string, picture = healthy()) =>
-    askQuorum({
+    checkQuorum({
       picture: TIKV.quorum({ ...picture, placement }),
       influence: { touches: [target], takesAway: [target] },
       ...SEEN,
@@ -151,7 +151,7 @@ describe('the quorum of a large cluster', () => {
 
   it('is not asked by what takes nothing away', () => {
     const unread = TIKV.quorum({ ...healthy(), placement: nothing });
-    expect(askQuorum({ picture: unread, influence: { touches: ['cluster'], takesAway: [] }, ...SEEN })).toMatchObject({
+    expect(checkQuorum({ picture: unread, influence: { touches: ['cluster'], takesAway: [] }, ...SEEN })).toMatchObject({
       kind: 'holds',
     });
     expect(takeAway(nothing, 'tikv-2')).toMatchObject({ kind: 'unproven' });

@@ -5,7 +5,7 @@ import { type Access, lineAfter, type Services } from '../manager.js';
 const getRepairs = (services: readonly string[]): readonly string[] =>
   services.flatMap((name) => [`start ${name}`, `unpause ${name}`, continueArguments(name)]);
 
-export function askEngine(host: Services): string {
+export function buildEngineAccessCommand(host: Services): string {
   const { services, sudo, containers } = host;
   const engine = engineOf({ sudo, engine: containers });
   const states = services.map(

@@ -1,7 +1,7 @@
 import { type Access, lineAfter, type Services } from '../manager.js';
 import { managerOf } from '../systemd.js';
 
-export function askSystemd(host: Services): string {
+export function buildSystemdAccessCommand(host: Services): string {
   const { services, sudo } = host;
   const manager = managerOf(host);
   // systemd versions before 230 do not support `--value`.

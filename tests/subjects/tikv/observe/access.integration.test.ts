@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { askHttp, type HttpAccess } from '../../../../subjects/tikv/observe/http.js';
+import { sendHttpRequest, type HttpAccess } from '../../../../subjects/tikv/observe/http.js';
 import { createApiClient } from '../../../../subjects/tikv/observe/http-door.js';
 import { createPdClient } from '../../../../subjects/tikv/observe/pd-client.js';
 import { EVERY_PORT_IS_OPEN } from '../../../../subjects/tikv/observe/port-memory.js';
@@ -39,7 +39,7 @@ afterAll(
 );
 
 const ask = (access: HttpAccess | undefined, host = '127.0.0.1') =>
-  askHttp({ origin: `https://${host}:${port}`, method: 'GET', path: '/health', deadlineMs: 3_000, access });
+  sendHttpRequest({ origin: `https://${host}:${port}`, method: 'GET', path: '/health', deadlineMs: 3_000, access });
 
 describe('a PD that speaks TLS and asks who calls', () => {
   it('answers a caller with a certificate of its CA, and gets the token', async () => {
