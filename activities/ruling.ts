@@ -63,7 +63,7 @@ export async function onFreshFacts<R extends { readonly ruling: PolicyDecision }
     const facts = await look();
     const ruled = await rule(facts);
     if (
-      !mayTellMore(room.subject.quorum(facts.picture)) ||
+      !hasRetryableGap(room.subject.quorum(facts.picture)) ||
       !APPROVAL_REQUEST_KINDS.includes(ruled.ruling.kind) ||
       (looks > 1 && now() >= until)
     )
@@ -76,7 +76,7 @@ export async function onFreshFacts<R extends { readonly ruling: PolicyDecision }
  * Checks whether another observation could supply a missing reading. Data that the subject never provides does not
  * count.
  */
-const mayTellMore = ({ gap, unlisted }: QuorumState): boolean =>
+const hasRetryableGap = ({ gap, unlisted }: QuorumState): boolean =>
   gap !== null || (unlisted !== undefined && !isNotAvailable(unlisted.why));
 
 /**

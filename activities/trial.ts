@@ -30,7 +30,7 @@ export async function withTrial(
     { command: tried.command, timeoutMs: TRIAL_MS, maxBytes: MOST_BYTES },
     signal,
   );
-  const lines = toldBy(fitToShow(output, { known: secrets }));
+  const lines = parseDryRunOutput(fitToShow(output, { known: secrets }));
   const failure = whyNoExit(outcome) ?? (outcome.exitCode === 0 ? null : `exit ${outcome.exitCode}`);
   if (failure === null) return { ...ruled, trial: lines };
   const asks: PolicyDecision = { kind: 'needs-approval', reason: `its trial failed: ${failure}` };
@@ -41,7 +41,7 @@ export async function withTrial(
  * Extracts the tasks and their changes from dry-run output. Drops timings, separators and results, which vary between
  * runs.
  */
-function toldBy(output: string): readonly string[] {
+function parseDryRunOutput(output: string): readonly string[] {
   const lines = output
     .split(/\\u000d\n|\n/)
     .map((line) => line.replace(/ \*{3,}$/, '').replace(/ => \{.*$/, ''))

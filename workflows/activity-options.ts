@@ -41,7 +41,7 @@ export const remembering = proxyActivities<MemoryActivities>({
 });
 
 /** Telling people of the budget: retried for a while, and then again after a pause, so that money is never held up. */
-export const telling = proxyActivities<BudgetActivities>({
+export const budgetActivities = proxyActivities<BudgetActivities>({
   startToCloseTimeout: '20s',
   scheduleToCloseTimeout: '2m',
   retry: { initialInterval: '500ms', maximumInterval: '10s' },

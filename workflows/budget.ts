@@ -17,7 +17,7 @@ import { type Changed, EMPTY_LEDGER, type Ledger } from '../src/domain/budget/le
 import type { ReserveAnswer, Settlement } from '../src/domain/budget/reservation.js';
 import { faultOfReservation, faultOfSettlement, isFields } from '../src/domain/budget/reservation.js';
 import { type Instant, instant } from '../src/domain/ids.js';
-import { telling } from './activity-options.js';
+import { budgetActivities } from './activity-options.js';
 import { describeBudget } from './budget-details.js';
 import { type BudgetInput, MESSAGES, QUERIES, type ReserveRequest } from './contract.js';
 
@@ -66,7 +66,7 @@ export async function budget(input: BudgetInput): Promise<void> {
     apply(expire(ledger, now()));
     const [notice] = untold;
     if (!notice) continue;
-    if (await tell(notice)) untold = untold.filter((other) => other !== notice);
+    if (await sendNotice(notice)) untold = untold.filter((other) => other !== notice);
     else await condition(() => workflowInfo().continueAsNewSuggested, RETELL_MS, { summary: 'telling again' });
   }
   await condition(allHandlersFinished);
@@ -84,9 +84,9 @@ async function nextEvent({ ledger, untold }: { ledger: () => Ledger; untold: () 
 }
 
 /** @returns whether it was told; a worker that cannot tell it must not hold up the money */
-async function tell(notice: BudgetNotice): Promise<boolean> {
+async function sendNotice(notice: BudgetNotice): Promise<boolean> {
   try {
-    await telling.tellBudget.executeWithOptions({ summary: `tell: ${notice.kind}` }, [notice]);
+    await budgetActivities.tellBudget.executeWithOptions({ summary: `tell: ${notice.kind}` }, [notice]);
     return true;
   } catch (error) {
     if (error instanceof ActivityFailure) return false;

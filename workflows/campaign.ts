@@ -13,7 +13,7 @@ export async function campaign(input: CampaignInput): Promise<CampaignTally> {
     while (next < trials.length && !workflowInfo().continueAsNewSuggested) {
       next += 1;
       const summary = `${next} of ${trials.length}: ${trials[next - 1]}`;
-      setCurrentDetails(`${tellTally(tally)}\n\nnow trial ${summary}`);
+      setCurrentDetails(`${formatTally(tally)}\n\nnow trial ${summary}`);
       const asked = trying.runTrial.executeWithOptions({ summary }, [{ campaign: name, number: next }]);
       const came = await orFailure<keyof CampaignTally>(asked);
       const to = came === 'won' || came === 'lost' ? came : 'void';
@@ -22,10 +22,10 @@ export async function campaign(input: CampaignInput): Promise<CampaignTally> {
   }
   await Promise.all(Array.from({ length: parallel }, runInTurn));
   if (next < trials.length) await continueAsNew<typeof campaign>({ ...input, ended: tally });
-  setCurrentDetails(tellTally(tally));
+  setCurrentDetails(formatTally(tally));
   return tally;
 }
 
 const countOf = ({ won, lost, void: left }: CampaignTally): number => won + lost + left;
 
-const tellTally = ({ won, lost, void: left }: CampaignTally): string => `${won} won, ${lost} lost, ${left} void`;
+const formatTally = ({ won, lost, void: left }: CampaignTally): string => `${won} won, ${lost} lost, ${left} void`;

@@ -4,11 +4,11 @@ import { readMaterial } from '../../src/agents/read-material.js';
 import { toolsOf } from '../../src/agents/tools.js';
 import { agentNames, loadAgent } from '../../src/config/agent.js';
 import { type AgentReport, bounded, few, reportSections } from '../../src/domain/agents/agent-report.js';
-import { tellTrigger } from '../../src/domain/dispatch/route.js';
+import { describeTrigger } from '../../src/domain/dispatch/route.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { TicketId } from '../../src/domain/ids.js';
 import { counted } from '../../src/domain/render/story.js';
-import { tellTime } from '../../src/domain/render/tell-time.js';
+import { formatUtcTime } from '../../src/domain/render/tell-time.js';
 import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
@@ -34,7 +34,7 @@ export async function listAgents({ json }: { readonly json?: boolean }, screen: 
   else
     printTable(screen, {
       heads: ['AGENT', 'VERSION', 'WHAT IT DOES', 'GETS'],
-      rows: agents.map((one) => [one.name, `${one.version}`, one.title, one.triggers.map(tellTrigger).join('; ')]),
+      rows: agents.map((one) => [one.name, `${one.version}`, one.title, one.triggers.map(describeTrigger).join('; ')]),
       cut: ['WHAT IT DOES'],
     });
   return EXIT.ok;
@@ -104,7 +104,7 @@ async function asTicket(
   // The ticket is escalated immediately if the agent's tools fail.
   const tellWait = (event: TimelineEvent) => {
     if (event.type === 'waited')
-      screen.err(`${ticket} tells ${event.why} at ${tellTime(event.until)}; it goes on without you, too`);
+      screen.err(`${ticket} tells ${event.why} at ${formatUtcTime(event.until)}; it goes on without you, too`);
   };
   await follow(book, ticket, { print: tellWait }, { until: (phase) => phase === 'escalated' });
   const { report, explained, brief } = await book.ticket(ticket);

@@ -4,7 +4,7 @@ import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import type { Hypothesis } from '../../src/domain/diagnosis/hypothesis.js';
 import { callBytes } from '../../src/domain/diagnosis/query.js';
 import type { Section } from '../../src/domain/render/card.js';
-import { tellEvidence } from '../../src/domain/render/story.js';
+import { formatEvidenceLine } from '../../src/domain/render/story.js';
 import type { TicketRow } from '../../workflows/contract.js';
 import { type DisruptionCheck, describeDisruption } from '../ask/disruption-check.js';
 import type { Answer } from '../ask/question.js';
@@ -38,7 +38,7 @@ export function answerSections(answer: Answer, { tickets, home }: Beside): reado
       'repair',
       end.kind === 'propose' ? [`${end.proposal.title}. A ticket proposes it; a question changes nothing`] : [],
     ],
-    ['queries', newest(queries).map(tellEvidence)],
+    ['queries', newest(queries).map(formatEvidenceLine)],
   ];
   return sections.filter(([, lines]) => lines.length > 0);
 }

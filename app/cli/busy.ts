@@ -54,7 +54,7 @@ const BUSY_POLLS_BEFORE_WARNING = 6;
 /**
  * Prints one message when the worker finds the machine too busy for reliable health checks, and one when it recovers.
  */
-export function tellWhenBusy({ metricsUrl }: { readonly metricsUrl: string }, say: Say): void {
+export function warnWhenBusy({ metricsUrl }: { readonly metricsUrl: string }, say: Say): void {
   let times = 0;
   const ask = async () => {
     const health = await fetchWorkerHealth(metricsUrl);

@@ -2,7 +2,7 @@ import { seconds } from '../../src/domain/render/story.js';
 import type { ChildEvent } from '../instance/process/supervisor.js';
 
 /** `worker died (SIGKILL) after 12.1 s` */
-export function tellChildEvent(event: ChildEvent): string {
+export function describeChildEvent(event: ChildEvent): string {
   if (event.what === 'fetching') return event.words;
   const how = event.signal ?? `exit ${event.code}`;
   switch (event.what) {

@@ -21,7 +21,7 @@ export async function runCommandLine(argv: readonly string[], screen: Screen): P
     else await program.parseAsync([...(argv[0] === 'help' ? rest : argv)], { from: 'user' });
     return code;
   } catch (error) {
-    return await tellFailure(error, { screen, program, verb });
+    return await reportFailure(error, { screen, program, verb });
   }
 }
 
@@ -30,7 +30,7 @@ function wantsHelp(argv: readonly string[], { verb, rest }: ReturnType<typeof fi
   return rest.length === 0 && (argv[0] === 'help' || verb.commands.length > 0);
 }
 
-async function tellFailure(
+async function reportFailure(
   error: unknown,
   { screen, program, verb }: { readonly screen: Screen; readonly program: Command; readonly verb: Command },
 ): Promise<number> {

@@ -6,7 +6,7 @@ import { loadMedic } from '../config/medic.js';
 import type { Running } from '../instance/bring-up.js';
 import { bringUpFleet } from '../instance/bring-up-fleet.js';
 import type { WorkerSettings } from '../worker/settings.js';
-import { tellChildEvent } from './child-events.js';
+import { describeChildEvent } from './child-events.js';
 import type { Say } from './demo-lines.js';
 import { machinesDir } from './lab-dir.js';
 import { type MachinesCliOptions, machinesOf, startMachines } from './lab-machines.js';
@@ -42,7 +42,7 @@ export async function demoOnMachines(type: LabSubjectType, options: DemoOnMachin
       ...{ profile, reasoner: options.reasoner },
       subjects: (await loadMedic(configFile)).subjects.map((subject) => ({ ...subject, ...own })),
       ports: { temporal: options.temporalPort, ui: options.uiPort, metrics: options.metricsPort },
-      report: (event) => say('process', tellChildEvent(event)),
+      report: (event) => say('process', describeChildEvent(event)),
     });
     say('up', `temporal ${running.address} · ui ${running.uiUrl} · worker`, seconds(performance.now() - began));
     const stop = () => running.stop().finally(() => end(labDir));

@@ -14,9 +14,9 @@ import { firstTicket, quietGate, watchedOnMachines } from '../eval/gates.js';
 import { patience } from '../eval/operator.js';
 import { bringUp } from '../instance/bring-up.js';
 import type { WorkerSettings } from '../worker/settings.js';
-import { orTooBusy, tellWhenBusy, timeTable } from './busy.js';
+import { orTooBusy, warnWhenBusy, timeTable } from './busy.js';
 import { toTargetSelector } from './chaos.js';
-import { tellChildEvent } from './child-events.js';
+import { describeChildEvent } from './child-events.js';
 import { checkDemo } from './demo-checks.js';
 import { keepOpenTickets } from './demo-kept.js';
 import { type DemoEnd, type Say, sayEnd, sayHeading, sayOn } from './demo-lines.js';
@@ -73,7 +73,7 @@ export async function demo(
   const signals = endOnSignals(screen, () => running && end(running, screen));
   try {
     running = await orTooBusy(start(options, sayOn(screen)));
-    tellWhenBusy(running, sayOn(screen));
+    warnWhenBusy(running, sayOn(screen));
     const ended = await orTooBusy(runFault(options, running, screen));
     sayEnd({ ...ended, running, home: options.home }, screen);
     if (options.summary) writeFileSync(options.summary, `${JSON.stringify(ended.summary, null, 2)}\n`);
@@ -121,7 +121,7 @@ async function start(options: DemoOptions, say: Say): Promise<RunningDemo> {
     reasoner: options.reasoner,
     ...(options.knowledge !== undefined && { knowledgeDir: resolve(options.knowledge) }),
     ports: { temporal: options.temporalPort, ui: options.uiPort, metrics: options.metricsPort },
-    report: (event) => say('process', tellChildEvent(event)),
+    report: (event) => say('process', describeChildEvent(event)),
   });
   const { parts, kind: how } = kind.describe(running.labDir);
   say(

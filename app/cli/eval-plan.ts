@@ -9,7 +9,7 @@ import { contentWith } from '../config/content.js';
 import { loadMedic } from '../config/medic.js';
 import { type KnownFaults, parseCampaign } from '../eval/campaign-file.js';
 import { type CampaignFiles, createCampaign, openCampaign } from '../eval/files.js';
-import { type Campaign, tellLikeness } from '../eval/scoring/campaign.js';
+import { type Campaign, describeClusterSpec } from '../eval/scoring/campaign.js';
 import { configFile } from './config-file.js';
 import { meetDeps, onboardingOf } from './entrance.js';
 import { checkReasoner } from './reasoner.js';
@@ -40,7 +40,7 @@ export async function beginCampaign(
     if (prompt !== undefined) prompts[name] = await readPrompt(resolve(dirname(file), prompt));
   await checkArms(asked, home);
   const campaign = like === undefined ? asked : { ...asked, like: await observeClusterSpec(asked, { like, subject }) };
-  if (campaign.like) screen.err(`labs like ${tellLikeness(campaign.like)}`);
+  if (campaign.like) screen.err(`labs like ${describeClusterSpec(campaign.like)}`);
   const conditions = {
     ...{ begun: new Date().toISOString(), medic: VERSION },
     ...{ cores: availableParallelism(), node: process.version },

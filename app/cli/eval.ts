@@ -4,7 +4,7 @@ import { runCampaign } from '../eval/campaign.js';
 import { type CampaignFiles, openCampaign } from '../eval/files.js';
 import type { TrialRecord } from '../eval/scoring/record.js';
 import { isWin } from '../eval/scoring/verdict.js';
-import { tellChildEvent } from './child-events.js';
+import { describeChildEvent } from './child-events.js';
 import { endOnSignals } from './end-on-signals.js';
 import { beginCampaign, checkArms, type PlanOptions } from './eval-plan.js';
 import { printScores, restWords, writeReport } from './eval-results.js';
@@ -35,7 +35,7 @@ async function carryOn(files: CampaignFiles, home: string, screen: Screen): Prom
   await (await labTypeNamed(subject).lab()).fetch?.(screen.err);
   const running = await runCampaign({
     ...{ home: resolve(home), files },
-    report: (event) => screen.err(tellChildEvent(event)),
+    report: (event) => screen.err(describeChildEvent(event)),
   });
   const signals = endOnSignals(screen, () => {
     screen.err(`go on with it: ${typedCommand(`eval resume ${name}`, home)}`);

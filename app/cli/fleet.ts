@@ -6,8 +6,8 @@ import { temporalOf } from '../client/temporal-env.js';
 import type { FleetSubject } from '../config/subject.js';
 import { bringUpFleet, type FleetOptions, type RunningFleet } from '../instance/bring-up-fleet.js';
 import type { WorkerSettings } from '../worker/settings.js';
-import { tellWhenBusy } from './busy.js';
-import { tellChildEvent } from './child-events.js';
+import { warnWhenBusy } from './busy.js';
+import { describeChildEvent } from './child-events.js';
 import { sayHeading, sayOn } from './demo-lines.js';
 import { endOnSignals } from './end-on-signals.js';
 import { meetDeps, onboardingOf } from './entrance.js';
@@ -48,9 +48,9 @@ export async function careFor(
     subjects,
     temporal: temporalOf(process.env),
     ports: { temporal: options.temporalPort, ui: options.uiPort, metrics: options.metricsPort },
-    report: (event) => say('process', tellChildEvent(event)),
+    report: (event) => say('process', describeChildEvent(event)),
   });
-  tellWhenBusy(running, say);
+  warnWhenBusy(running, say);
   const ui = running.uiUrl === null ? '' : ` · ui ${running.uiUrl}`;
   say('up', `temporal ${running.address}${ui} · metrics ${running.metricsUrl}`, seconds(performance.now() - began));
   say('next', `${typedCommand('tickets', options.home)} · Ctrl-C ends what was started here; tickets are kept`);

@@ -8,7 +8,7 @@ import {
 } from '../../src/domain/dispatch/maintenance.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { violationName } from '../../src/domain/monitor/violation.js';
-import { tellAuthor } from '../../src/domain/render/story.js';
+import { formatAuthor } from '../../src/domain/render/story.js';
 import { getDispatcherId, MESSAGES, QUERIES } from '../../workflows/contract.js';
 import { type NamedDispatcher, readDispatchers } from '../client/desk-states.js';
 import { age } from './age.js';
@@ -146,7 +146,7 @@ const freezesOf = ({ frozen, pastFreezes = [] }: DispatcherState): readonly (Fre
 
 /** `ana`, or `ana, ended by ben` */
 const whose = ({ by, endedBy, signed }: { by: string; endedBy?: string; signed?: boolean }): string =>
-  endedBy === undefined ? by : `${by}, ended by ${tellAuthor({ by: endedBy, signed })}`;
+  endedBy === undefined ? by : `${by}, ended by ${formatAuthor({ by: endedBy, signed })}`;
 
 const recordedWords = ({ recorded }: MaintenanceWindow): string =>
   recorded.map(({ violation, isActive }) => `${violationName(violation)}${isActive ? '' : ' (over)'}`).join(', ') ||

@@ -4,7 +4,7 @@ import { withTrial } from '../../activities/trial.js';
 import { describeCall } from '../../src/domain/diagnosis/query.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { type Finding, fix, ok } from '../../src/domain/finding.js';
-import { tellInverse } from '../../src/domain/render/story.js';
+import { describeRollback } from '../../src/domain/render/story.js';
 import { ownSecrets } from '../../src/evidence/own-secrets.js';
 import { readPlay } from '../../src/playbooks/ansible/play.js';
 import { provideAnsible } from '../../src/playbooks/ansible/program.js';
@@ -117,7 +117,7 @@ export async function tryPlaybook(name: string, options: TrialOptions, screen: S
   if (!of) throw new MedicError('MEDIC_USAGE', `medic.yaml has no subject ${options.subject ?? 'yet'}`);
   const steps = await triedSteps(of, { ...options, name }, screen);
   if (options.json) printJson(screen, 'playbook-run', { name, target: options.target, steps });
-  else for (const [at, step] of steps.entries()) tellTried(step, at + 1, screen);
+  else for (const [at, step] of steps.entries()) printDryRunStep(step, at + 1, screen);
   const mayRun = steps.every(({ precondition, failure }) => precondition.verdict === 'yes' && !failure);
   return mayRun ? EXIT.ok : EXIT.findings;
 }
@@ -156,11 +156,11 @@ async function triedStep(
   return { ...step, precondition, trial, failure: ruling.reason || null };
 }
 
-function tellTried(step: TriedStep, number: number, { out }: Screen): void {
+function printDryRunStep(step: TriedStep, number: number, { out }: Screen): void {
   const { precondition, trial = [], failure } = step;
   out(`${number}. ${step.describe}`);
   out(`   ${describeCall(step.call)}`);
-  out(`   may run: ${precondition.verdict}, ${precondition.reason}; undo: ${tellInverse(step)}`);
+  out(`   may run: ${precondition.verdict}, ${precondition.reason}; undo: ${describeRollback(step)}`);
   for (const line of trial) out(`     ${line}`);
   if (failure) out(`   ${failure}`);
 }

@@ -1,5 +1,5 @@
 import type { TicketId } from '../../src/domain/ids.js';
-import { dots, sinceStart, tell } from '../../src/domain/render/story.js';
+import { dots, sinceStart, renderTimelineEvent } from '../../src/domain/render/story.js';
 import type { Phase } from '../../src/domain/ticket/phases.js';
 import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import { beginning, ending, printParagraph, printSection } from './paragraph.js';
@@ -30,7 +30,7 @@ export function createNarrativePrinter(screen: Screen, { start, depth, answerabl
   let row = { inRow: -1, needed: 0 };
 
   function printTold(event: TimelineEvent, right: string): void {
-    const { tag, lines, details } = tell(event);
+    const { tag, lines, details } = renderTimelineEvent(event);
     printParagraph(screen, { tag, lines: depth === 'whole' ? [...lines, ...details] : lines, at: event.at, right });
   }
 
@@ -42,7 +42,7 @@ export function createNarrativePrinter(screen: Screen, { start, depth, answerabl
   }
 
   function printProof(event: Extract<TimelineEvent, { type: 'proof' }>, right: string): void {
-    const { tag, lines } = tell(event);
+    const { tag, lines } = renderTimelineEvent(event);
     if (event.result !== 'healthy') return printParagraph(screen, { tag, lines, at: event.at, right });
     const text = ` ${lines.join(' ')}`;
     if (!screen.isLineOpen)

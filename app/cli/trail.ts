@@ -1,6 +1,6 @@
 import { MedicError } from '../../src/domain/errors.js';
 import type { TicketId } from '../../src/domain/ids.js';
-import { tellTime } from '../../src/domain/render/tell-time.js';
+import { formatUtcTime } from '../../src/domain/render/tell-time.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
 import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import type { TicketRepository } from '../client/ticket-book.js';
@@ -23,7 +23,7 @@ export const printTimeline = (text: string, options: TimelineOptions, screen: Sc
     if (options.json) printJson(screen, 'trail', events);
     else {
       const [first] = events;
-      if (first && screen.isTty) printLine(screen, `times count from ${tellTime(first.at)}`, screen.paint.dim);
+      if (first && screen.isTty) printLine(screen, `times count from ${formatUtcTime(first.at)}`, screen.paint.dim);
       printNarrative(events, screen, { depth: 'whole' });
     }
     return EXIT.ok;

@@ -4,8 +4,8 @@ import { seconds } from '../../src/domain/render/story.js';
 import { loadMedic } from '../config/medic.js';
 import { bringUp, type Running } from '../instance/bring-up.js';
 import type { WorkerSettings } from '../worker/settings.js';
-import { orTooBusy, tellWhenBusy, timeTable } from './busy.js';
-import { tellChildEvent } from './child-events.js';
+import { orTooBusy, warnWhenBusy, timeTable } from './busy.js';
+import { describeChildEvent } from './child-events.js';
 import { checkedConfig } from './config-file.js';
 import { sayHeading, sayOn } from './demo-lines.js';
 import { endOnSignals } from './end-on-signals.js';
@@ -59,7 +59,7 @@ export async function up(options: UpOptions, screen: Screen): Promise<number> {
     intake,
     ports: { temporal: options.temporalPort, ui: options.uiPort, metrics: options.metricsPort },
     onUnhealthyLab: (problems) => say('lab', `unhealthy, starting anyway: ${problems.join('; ')}`),
-    report: (event) => say('process', tellChildEvent(event)),
+    report: (event) => say('process', describeChildEvent(event)),
   });
   running = await orTooBusy(coming);
   say(
@@ -67,7 +67,7 @@ export async function up(options: UpOptions, screen: Screen): Promise<number> {
     `temporal ${running.address} · ui ${running.uiUrl} · lab (${kind.describe(running.labDir).kind}) · metrics ${running.metricsUrl}`,
     seconds(performance.now() - began),
   );
-  tellWhenBusy(running, say);
+  warnWhenBusy(running, say);
   const next = ['tickets', `chaos inject ${kind.faults[0]?.name}`].map((words) => typedCommand(words, options.home));
   say('next', [...next, 'Ctrl-C ends everything'].join(' · '));
   return new Promise<never>(() => {});

@@ -1,4 +1,4 @@
-import { tell } from '../../src/domain/render/story.js';
+import { renderTimelineEvent } from '../../src/domain/render/story.js';
 import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import type { WhatIf } from '../replay/whatif/what-if.js';
 import { beginning, printLine, printParagraph } from './paragraph.js';
@@ -52,8 +52,8 @@ function printBoth(screen: Screen, { recorded, now }: Pick<WhatIf, 'recorded' | 
   if (screen.isTty && screen.columns >= LEAST_COLUMNS) return printColumns(screen, { recorded, now });
   for (const [whose, events] of [['recorded', recorded] as const, ['what if', now] as const]) {
     if (screen.isTty) screen.out(screen.paint.bold(whose.toUpperCase()));
-    for (const event of events.filter(isTold)) {
-      const { tag, lines } = tell(event);
+    for (const event of events.filter(isDisplayed)) {
+      const { tag, lines } = renderTimelineEvent(event);
       const marked = screen.isTty ? lines : lines.map((line) => `${whose}: ${line}`);
       printParagraph(screen, { tag, lines: marked, at: event.at });
     }
@@ -73,12 +73,12 @@ function printColumns(screen: Screen, { recorded, now }: Pick<WhatIf, 'recorded'
 const MARGIN = beginning('').length;
 
 const linesOf = (events: readonly TimelineEvent[], width: number): string[] =>
-  events.filter(isTold).flatMap((event) => {
-    const { tag, lines } = tell(event);
+  events.filter(isDisplayed).flatMap((event) => {
+    const { tag, lines } = renderTimelineEvent(event);
     const wrapped = lines.flatMap((line) => wrap(line, { first: width - MARGIN }));
     // Truncate, because a word wider than its column would shift the other column.
     return wrapped.map((line, i) => (beginning(i === 0 ? tag : '') + line).slice(0, width));
   });
 
 /** Skips samples, because the verification event summarises them. */
-const isTold = (event: TimelineEvent): boolean => event.type !== 'sampled';
+const isDisplayed = (event: TimelineEvent): boolean => event.type !== 'sampled';

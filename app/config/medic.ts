@@ -10,7 +10,7 @@ import { placeFiles } from '../../src/config/named-files.js';
 import { type NotifyTarget, PAGED, Target } from '../../src/config/notify.js';
 import { AUTHORITY, checkPeople, toAuthority } from '../../src/config/people.js';
 import { Tools, type ToolsConfig } from '../../src/config/tools.js';
-import { tellsKnown, Waits, type WaitsConfig, waitsOf } from '../../src/config/waits.js';
+import { checkEscalationTargets, Waits, type WaitsConfig, waitsOf } from '../../src/config/waits.js';
 import { parseYaml, readConfigText } from '../../src/config/yaml-file.js';
 import type { YamlText } from '../../src/config/yaml-source.js';
 import type { DeployRule } from '../../src/domain/agents/deploy-rule.js';
@@ -32,7 +32,7 @@ export const Medic = z
     deploys: Deploys,
   })
   .describe('medic.yaml')
-  .superRefine(tellsKnown)
+  .superRefine(checkEscalationTargets)
   .superRefine(checkPeople);
 
 export interface MedicConfig {

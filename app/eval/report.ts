@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { TicketId } from '../../src/domain/ids.js';
 import { boardLines } from '../../src/domain/render/board-lines.js';
-import { tell, tellEvidence } from '../../src/domain/render/story.js';
+import { renderTimelineEvent, formatEvidenceLine } from '../../src/domain/render/story.js';
 import { type ArchivedSummary, createArchive } from '../../src/evidence/archive.js';
 import type { CampaignFiles } from './files.js';
 import { pageOf } from './scoring/page.js';
@@ -44,12 +44,12 @@ async function storiesOf({ trial, work }: ScoredTrial, files: CampaignFiles): Pr
 const toTicketNarrative = ({ ticket, trail }: ArchivedSummary): TicketNarrative => ({
   ticket: ticket.id,
   timeline: trail.slice(0, MOST_PARAGRAPHS).flatMap((event) => {
-    const { tag, lines, details } = tell(event);
+    const { tag, lines, details } = renderTimelineEvent(event);
     return lines.length + details.length === 0 ? [] : [{ at: event.at, tag, lines: [...lines, ...details] }];
   }),
   hypotheses: boardLines(ticket.board),
   commands: ticket.evidence.map((evidence) => ({
-    line: tellEvidence(evidence),
+    line: formatEvidenceLine(evidence),
     output: [evidence.head, evidence.tail].filter((part) => part !== '').join('\n…\n'),
   })),
 });

@@ -23,13 +23,13 @@ const { values } = parseArgs({
 });
 const { home = '', address = '', queue = '', parallel = '1' } = values;
 Runtime.install({ shutdownSignals: [] });
-const tell = (step: string): void => void process.stderr.write(`${new Date().toISOString()} ${step}\n`);
+const logStep = (step: string): void => void process.stderr.write(`${new Date().toISOString()} ${step}\n`);
 const worker = await Worker.create({
   connection: await NativeConnection.connect({ address }),
   namespace: NAMESPACE,
   taskQueue: queue,
   workflowBundle: { codePath: workflowBundlePath() },
-  activities: beating(createTrials({ home, tell })),
+  activities: beating(createTrials({ home, tell: logStep })),
   maxConcurrentActivityTaskExecutions: Number(parallel),
 });
 await worker.run();

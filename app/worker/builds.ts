@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { runIn, type ToldRun } from '../../src/agents/ci-health/workflow-runs.js';
+import { runIn, type GithubRun } from '../../src/agents/ci-health/workflow-runs.js';
 import type { Material } from '../../src/agents/material.js';
 import type { Memory } from '../../src/subject/type.js';
 
@@ -18,7 +18,7 @@ export const keepBuilds =
     const { repository, run } = told;
     const key = JSON.stringify([repository, run.name, run.head_branch]);
     const kept = memory(`builds/${createHash('sha256').update(key).digest('hex').slice(0, 24)}.json`);
-    const runs = [...(((await kept.read()) ?? []) as ToldRun[]), run].slice(-MOST_RUNS);
+    const runs = [...(((await kept.read()) ?? []) as GithubRun[]), run].slice(-MOST_RUNS);
     await kept.write(runs);
     return { name: `${repository}: workflow runs`, text: JSON.stringify({ workflow_runs: runs }) };
   };

@@ -54,7 +54,7 @@ export interface Oversight {
 }
 
 /** The problems that operators have been notified about. */
-interface Told {
+interface NotifiedProblems {
   readonly troubles: readonly Trouble[];
   /** Time of the last budget notification, or `null` if that problem is resolved. */
   readonly budgetMs: number | null;
@@ -70,18 +70,18 @@ export function createOversight(options: OversightOptions): Oversight {
   const { subjects, store, outbox, memory, log, now, everyMs = EVERY_MS } = options;
   const lastMs = new Map([...subjects].map((subject) => [subject, now()]));
   const stuck = whenFailing(options);
-  let told: Told | null = null;
+  let told: NotifiedProblems | null = null;
   let troubles: readonly Trouble[] | null = null;
   let toldStore: Trouble | null = null;
 
   const isMine = async () => options.fleet?.isMine() ?? true;
   const notSeen = async (): Promise<Trouble | null> =>
     options.fleet ? notWatched(await options.fleet.unwatched(), lastMs.size) : unwatched(lastMs, now());
-  const known = async (): Promise<Told> => {
-    told ??= ((await memory.read()) as Told | null) ?? { troubles: [], budgetMs: null };
+  const known = async (): Promise<NotifiedProblems> => {
+    told ??= ((await memory.read()) as NotifiedProblems | null) ?? { troubles: [], budgetMs: null };
     return told;
   };
-  const keep = async (part: Partial<Told>): Promise<void> => {
+  const keep = async (part: Partial<NotifiedProblems>): Promise<void> => {
     told = { ...(await known()), ...part };
     await memory.write(told);
   };

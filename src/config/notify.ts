@@ -34,8 +34,8 @@ const PagerDuty = z
 export const Target = z.discriminatedUnion('type', [Webhook, Slack, PagerDuty]);
 
 /** A notification target and the kinds of notification that it receives. */
-export type NotifyTarget = Told<z.infer<typeof Target>>;
-type Told<T> = T extends unknown ? Omit<T, 'on'> & { readonly on: readonly NotificationKind[] } : never;
+export type NotifyTarget = WithNotificationKinds<z.infer<typeof Target>>;
+type WithNotificationKinds<T> = T extends unknown ? Omit<T, 'on'> & { readonly on: readonly NotificationKind[] } : never;
 
 function isHttp(text: string): boolean {
   if (!URL.canParse(text)) return false;

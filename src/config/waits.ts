@@ -39,7 +39,7 @@ export function waitsOf(waits: z.infer<typeof Waits> | undefined): WaitsConfig {
 }
 
 /** Checks that every recipient in the escalation chain is a defined notification target. */
-export function tellsKnown(
+export function checkEscalationTargets(
   { notify, waits }: { readonly notify: readonly { readonly name: string }[]; readonly waits?: z.infer<typeof Waits> },
   context: z.RefinementCtx,
 ): void {

@@ -6,7 +6,7 @@ import type { Hypothesis } from '../domain/diagnosis/hypothesis.js';
 import { recurrenceWords, settingWords } from '../domain/diagnosis/memory.js';
 import { describeCall } from '../domain/diagnosis/query.js';
 import { between } from '../domain/ids.js';
-import { tell, tellEvidence } from '../domain/render/story.js';
+import { renderTimelineEvent, formatEvidenceLine } from '../domain/render/story.js';
 import { inCode, inMarkdown } from '../domain/text/markdown.js';
 import { beganAt, everyViolation, type Ticket, targetOf } from '../domain/ticket/ticket.js';
 import type { TimelineEvent } from '../domain/ticket/trail.js';
@@ -49,7 +49,7 @@ export function draftPostMortem(ticket: Ticket): Draft {
     ),
     ...section(
       'Evidence',
-      ticket.evidence.map((one) => inMarkdown(tellEvidence(one))),
+      ticket.evidence.map((one) => inMarkdown(formatEvidenceLine(one))),
     ),
   ].join('\n');
   refuseUnfounded(ticket, body);
@@ -150,7 +150,7 @@ function unknowns({ board, evidence }: Ticket, cause: Hypothesis | null): string
       ? `What made it so: ${inMarkdown(cause.claim)}, and nothing that was asked tells why.`
       : 'The cause: no evidence names one.',
     ...open.map((one) => `Whether it was ${causeName(one.cause)}: ${inMarkdown(one.because || 'nothing was asked')}`),
-    ...silent.map((one) => `What ${one.host} would have said: ${inMarkdown(tellEvidence(one))}`),
+    ...silent.map((one) => `What ${one.host} would have said: ${inMarkdown(formatEvidenceLine(one))}`),
   ];
 }
 
@@ -167,16 +167,16 @@ function undone({ trail }: Ticket): string[] {
 }
 
 /** Event types shown in the post-mortem's timeline. Samples, turns and reminders appear only in the report. */
-const TOLD: readonly TimelineEvent['type'][] = [
+const SHOWN_EVENT_TYPES: readonly TimelineEvent['type'][] = [
   ...(['filed', 'recalled', 'sighted', 'cleared', 'proposed', 'asked', 'decided', 'amended', 'taken', 'hint'] as const),
   ...(['acted', 'undid', 'proof', 'concluded', 'escalated', 'closed'] as const),
 ];
 
 function timeline({ trail }: Ticket): string[] {
   return trail.events
-    .filter(({ type }) => TOLD.includes(type))
+    .filter(({ type }) => SHOWN_EVENT_TYPES.includes(type))
     .flatMap((event) => {
-      const { tag, lines } = tell(event);
+      const { tag, lines } = renderTimelineEvent(event);
       return lines[0] === undefined ? [] : [`${event.at} ${tag}: ${inMarkdown(lines[0])}`];
     });
 }

@@ -1,4 +1,4 @@
-import { type ApprovalNeed, canBeMet, tellNeed } from '../domain/approval/approval.js';
+import { type ApprovalNeed, canBeMet, describeRequiredApprovers } from '../domain/approval/approval.js';
 import type { PolicyDecisionKind, Step } from '../domain/approval/proposal.js';
 import { APPROVABLE, type Authority, type Matter, needOf } from './authority.js';
 import { lowest } from './policy-file.js';
@@ -45,7 +45,7 @@ export function checkApprovers(authority: Authority, scope: Scope): ApproverCove
       message: `on ${scope.subject}, ${problems.join('; ')}. Give the role to a second person, or remove the grant`,
     };
   }
-  const lines = needs.map(({ plans, need }) => `${plans}: ${canBeMet(need) ? tellNeed(need) : 'nobody may approve'}`);
+  const lines = needs.map(({ plans, need }) => `${plans}: ${canBeMet(need) ? describeRequiredApprovers(need) : 'nobody may approve'}`);
   const exceptions = canBeMet(reversible) ? [] : [`only these actions can be approved: ${actions.join(', ')}`];
   return {
     kind: needs.every(({ need }) => canBeMet(need)) ? 'complete' : 'partial',

@@ -40,7 +40,7 @@ export const createAlertmanager = (settings: WebTool, env: NodeJS.ProcessEnv): T
         : `${firing.length} ${firing.length === 1 ? 'alert fires' : 'alerts fire'}: ${names}`;
     return silenced > 0 ? `${fire}; ${silenced} silenced` : fire;
   },
-  condense: (_, body) => alertsIn(body)?.map(tellAlert).join('\n') ?? null,
+  condense: (_, body) => alertsIn(body)?.map(describeAlert).join('\n') ?? null,
   seenAt: () => addressIn(settings.see ?? settings.url, '/#/alerts'),
   async examine() {
     const answer = await requestWebTool(settings, env, ALERTS_QUERY);
@@ -87,5 +87,5 @@ export function alertsIn(body: string): readonly TeamAlert[] | null {
 const nameOf = ({ labels: { alertname = 'an alert', instance } }: TeamAlert): string =>
   instance ? `${alertname} ${instance}` : alertname;
 
-const tellAlert = (alert: TeamAlert): string =>
+const describeAlert = (alert: TeamAlert): string =>
   `${nameOf(alert)}${alert.silenced ? ' (silenced)' : ''} since ${alert.startsAt}: ${alert.summary}`;

@@ -27,7 +27,7 @@ export function createLoki(settings: LokiTool, env: Env): Tool {
     reads: [{ api: LOKI, method: 'GET', path: READS, classify: () => READ }],
     first: first.map((query) => `/loki/api/v1/query_range?query=${encodeURIComponent(query)}`),
     ask: async ({ path }, signal) => asLines(await ask(path, signal)),
-    describe: ({ path }, body) => (/\/query/.test(path) ? tellLines(body) : null),
+    describe: ({ path }, body) => (/\/query/.test(path) ? summarizeLines(body) : null),
     condense: () => null,
     seenAt: () => see,
     async examine() {
@@ -71,7 +71,7 @@ function asLines(answer: HttpAnswer): HttpAnswer {
 /** Converts nanoseconds since the epoch to an ISO timestamp. */
 const timeOf = (at: string): string => new Date(Number(BigInt(at) / 1_000_000n)).toISOString();
 
-function tellLines(body: string): string | null {
+function summarizeLines(body: string): string | null {
   if (body === '') return 'no line';
   const lines = body.split('\n');
   return body.startsWith('{') ? null : `${counted(lines.length, 'line')}, the last: ${oneLine(lines[0] ?? '', 150)}`;

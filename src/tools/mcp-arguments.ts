@@ -26,7 +26,7 @@ const MOST = 12;
  * Describes a tool's parameters, for example `?query=string&limit=integer`. Includes only names and types, because the
  * server's descriptions are untrusted. Returns an empty string if the schema is not known yet.
  */
-export function tellArguments({ properties = {}, required = [] }: InputSchema = {}): string {
+export function describeToolArguments({ properties = {}, required = [] }: InputSchema = {}): string {
   const names = Object.keys(properties).filter((name) => NAME.test(name));
   const sorted = names.sort((a, b) => Number(required.includes(b)) - Number(required.includes(a))).slice(0, MOST);
   const told = sorted.map((name) => `${name}=${wordOf(properties[name]?.type)}`);

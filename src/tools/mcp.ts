@@ -3,7 +3,7 @@ import { asSent } from '../domain/diagnosis/query.js';
 import { oneLine } from '../domain/text/plain-text.js';
 import { READ } from '../policy/row.js';
 import type { HttpAnswer } from '../subject/protocol.js';
-import { argumentsOf, tellArguments } from './mcp-arguments.js';
+import { argumentsOf, describeToolArguments } from './mcp-arguments.js';
 import type { McpConnection } from './mcp-connection.js';
 import type { Tool } from './tool.js';
 
@@ -37,7 +37,7 @@ export function createMcpTool(settings: McpServerConfig, env: Env): Tool {
     usage() {
       // If the server has not been queried yet, its tools' parameters are known only from the next ticket on.
       const schemas = server.known()?.schemas;
-      return `\`${api}\` answers GET ${reads.map((tool) => `/${tool}${tellArguments(schemas?.get(tool))}`).join(', ')}.`;
+      return `\`${api}\` answers GET ${reads.map((tool) => `/${tool}${describeToolArguments(schemas?.get(tool))}`).join(', ')}.`;
     },
     close: async () => server.known()?.close(),
   };

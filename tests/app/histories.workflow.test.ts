@@ -5,7 +5,7 @@ import type { Runtime } from '@temporalio/worker';
 import { parseHistory } from '../../app/client/history.js';
 import { extractRecordedTurns } from '../../app/replay/recorded-thoughts.js';
 import { quietRuntime, replay } from '../../app/replay/replay.js';
-import { tell } from '../../src/domain/render/story.js';
+import { renderTimelineEvent } from '../../src/domain/render/story.js';
 import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import { packageRoot } from '../../src/util/package-root.js';
 
@@ -38,7 +38,7 @@ describe('a recorded history', () => {
     const events = await replayed(readFileSync(join(folder, name), 'utf8'), name);
     expect(events.map((e) => e.seq)).toEqual(events.map((_, i) => i + 1));
     expect(events.flatMap((e) => (e.type === 'closed' ? [e.phase] : []))).toEqual(['resolved']);
-    const told = events.flatMap((event) => tell(event)?.lines ?? []).join('\n');
+    const told = events.flatMap((event) => renderTimelineEvent(event)?.lines ?? []).join('\n');
     expect(told).toContain('process-dead/tikv-');
     expect(told).toContain('healthy 6 of 6; cause gone');
   });

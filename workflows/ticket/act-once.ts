@@ -68,7 +68,7 @@ async function act(run: TicketRun, { permit, ref, step, undoes }: AtStep, lease:
 
 type Outcome = Pick<Extract<TimelineEventData, { type: 'acted' }>, 'outcome' | 'exit' | 'journal' | 'reason'>;
 
-function tellOutcome(run: TicketRun, { permit, ref, step, undoes }: AtStep, outcome: Outcome): void {
+function recordOutcome(run: TicketRun, { permit, ref, step, undoes }: AtStep, outcome: Outcome): void {
   const place = { proposal: permit.proposal.number, step: ref.step, command: describeCall(step.call) };
   if (!undoes) return run.happen({ type: 'acted', ...place, ...outcome });
   const words = `${outcome.outcome} (${outcome.reason})`;
@@ -78,7 +78,7 @@ function tellOutcome(run: TicketRun, { permit, ref, step, undoes }: AtStep, outc
 function takeOutcome(run: TicketRun, at: AtStep, outcome: ActOutcome): StepEnd {
   const { step, ref } = at;
   const { journal, reason } = outcome;
-  tellOutcome(run, at, {
+  recordOutcome(run, at, {
     ...{ outcome: outcome.outcome, journal, reason },
     exit: outcome.outcome === 'refused' ? null : outcome.exit,
   });
@@ -107,7 +107,7 @@ async function settle(run: TicketRun, at: AtStep): Promise<StepEnd> {
   const { ref, step } = at;
   const reason =
     'the worker was lost or the step was interrupted: its journal and effect are read, nothing is repeated';
-  tellOutcome(run, at, { outcome: 'unknown', exit: null, journal: '-', reason });
+  recordOutcome(run, at, { outcome: 'unknown', exit: null, journal: '-', reason });
   const settled = await CancellationScope.nonCancellable(() => pollUntilFinished(ref, step));
   const done = settled.done === 'yes';
   run.happen({ type: 'settled', journal: settled.journal, done, reason: settled.reason });

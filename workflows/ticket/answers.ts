@@ -81,7 +81,7 @@ export const failureOf = ({ code, message }: Refusal): ApplicationFailure =>
   ApplicationFailure.create({ type: code, message, nonRetryable: true });
 
 /** More of them would push what matters out of the trail, which is bounded. */
-const TOLD_IN_FULL = 10;
+const MAX_IGNORED_RECORDED = 10;
 
 /** Records an answer without effect: the first ten, then only every power of ten, with its number. */
 export function ignore(
@@ -91,7 +91,7 @@ export function ignore(
 ): void {
   answers.ignored += 1;
   const { ignored } = answers;
-  if (ignored <= TOLD_IN_FULL) run.happen(happening);
+  if (ignored <= MAX_IGNORED_RECORDED) run.happen(happening);
   else if (/^10+$/.test(String(ignored)))
     run.happen({ ...happening, reason: `${happening.reason} (number ${ignored} without effect)` });
 }

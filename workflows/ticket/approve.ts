@@ -1,5 +1,5 @@
 import { patched } from '@temporalio/workflow';
-import { tellNeed } from '../../src/domain/approval/approval.js';
+import { describeRequiredApprovers } from '../../src/domain/approval/approval.js';
 import { between, instant } from '../../src/domain/ids.js';
 import { inColumns, overview } from '../../src/domain/render/overview.js';
 import { inMarkdown } from '../../src/domain/text/markdown.js';
@@ -29,7 +29,7 @@ export async function awaitAnswer(run: TicketRun, inbox: Inbox): Promise<void> {
   inbox.ignored = 0;
   inbox.amendment = null;
   run.change({ pending: { ...pending, expiresAt } });
-  const needs = pending.need && tellNeed(pending.need);
+  const needs = pending.need && describeRequiredApprovers(pending.need);
   const question = inWords(pending);
   run.happen({
     ...{ type: 'asked', proposal: number, question: `#${number} ${title}`, expiresAt, needs },
@@ -47,7 +47,7 @@ export async function awaitAnswer(run: TicketRun, inbox: Inbox): Promise<void> {
       const had = countOf(run.ticket.pending);
       const end = inbox.amendment ? await weighAmendment(run, inbox) : await weighAnswer(run, inbox);
       hasLeft = end === 'left';
-      if (end === 'waiting') await tellNextPerson(run, had);
+      if (end === 'waiting') await notifyNextApprover(run, had);
       return end === 'waiting';
     },
     remind: async () => {
@@ -71,7 +71,7 @@ const onOneScreen = ({ ticket }: TicketRun): string[] =>
 const countOf = (pending: Pending | null): number => pending?.approvals?.length ?? 0;
 
 /** Whoever else may approve it hears that it now hangs on them. */
-async function tellNextPerson(run: TicketRun, had: number): Promise<void> {
+async function notifyNextApprover(run: TicketRun, had: number): Promise<void> {
   const { pending } = run.ticket;
   if (!pending || countOf(pending) <= had || !patched('next-approver-is-told')) return;
   const { number, title } = pending.proposal;

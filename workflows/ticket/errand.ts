@@ -8,7 +8,7 @@ import { bookkeepingActivities, examining, orFailure, thinking } from '../activi
 import { escalate } from './escalate.js';
 import { type Measurement, measure } from './measure.js';
 import type { Inbox } from './messages.js';
-import { noteRemedy, proposeRemedy, tellRemedy, verifyRemedy } from './remedy.js';
+import { noteRemedy, proposeRemedy, recordManualRemedy, verifyRemedy } from './remedy.js';
 import type { TicketRun } from './run.js';
 import { spendWallTime, applyReasonerResult } from './turn.js';
 
@@ -45,7 +45,7 @@ async function examine(run: TicketRun, inbox: Inbox): Promise<void> {
 
 /** An agent asks nobody for an approval. */
 async function planOnly(run: TicketRun): Promise<void> {
-  tellRemedy(run);
+  recordManualRemedy(run);
   await handOver(run);
 }
 

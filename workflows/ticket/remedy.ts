@@ -62,7 +62,7 @@ function draftOf({ name, title, effect, risk, wouldHaveRefuted }: PlaybookFound,
 }
 
 /** Policy lets nobody but a person run it, and an agent asks for no approvals: its plan says what would run. */
-export function tellRemedy(run: TicketRun): void {
+export function recordManualRemedy(run: TicketRun): void {
   const { pending } = run.ticket;
   if (!pending) return;
   const { steps, title } = pending.proposal;

@@ -21,7 +21,7 @@ export async function giveTo(run: TicketRun, { by, reason }: StopRequest): Promi
   run.change({ taken: { by, reason, at: run.now() }, brief: writeBrief(run.ticket, words) });
   run.happen({ type: 'taken', by, reason });
   run.move('taken', words);
-  await tell(run, 'taken', words);
+  await sendNotice(run, 'taken', words);
 }
 
 const done = ({ ticket }: TicketRun): string[] =>
@@ -41,7 +41,7 @@ export async function whileTaken(run: TicketRun, inbox: Inbox, { by }: Taken): P
     const woke = await condition(woken, run.times.remindMs, { summary: `${inMarkdown(by)} has it` });
     if (over()) break;
     if (!woke) run.happen({ type: 'reminded', waitingFor: by });
-    if (!woke || isCalm()) await tell(run, 'reminder', stateOf(run, by));
+    if (!woke || isCalm()) await sendNotice(run, 'reminder', stateOf(run, by));
     wasCalm = isCalm();
     if (isLong()) break;
   }
@@ -59,7 +59,7 @@ function stateOf({ ticket }: TicketRun, by: string): string {
     : `${by} has it and nothing is violated any more: ./medic close ${id} --reason TEXT, or give it back with ./medic hint ${id} TEXT`;
 }
 
-const tell = (run: TicketRun, kind: 'taken' | 'reminder', text: string) =>
+const sendNotice = (run: TicketRun, kind: 'taken' | 'reminder', text: string) =>
   bookkeepingActivities.notify.executeWithOptions({ summary: `${kind}: ${inMarkdown(text)}` }, [
     { ticket: run.ticket.id, kind, text, severity: run.ticket.severity },
   ]);

@@ -51,7 +51,7 @@ export async function ticket(input: TicketInput): Promise<TicketResult> {
   const run = new TicketRun(input.errand ? { ...state, errand: input.errand } : state, input.times);
   const stages = input.errand ? { ...STAGES, ...AGENT_RUN_STAGES } : STAGES;
   const inbox = listen(run);
-  if (!input.carried) tellFiling(run, input);
+  if (!input.carried) recordTicketOpened(run, input);
   else if (patched('shown-in-each-run')) run.show(`goes on: ${waitsFor(run.ticket)}`);
   for (let phase = run.openPhase; phase; phase = run.openPhase) {
     if (isDue(run.wish, phase)) await fulfil(run);
@@ -68,7 +68,7 @@ export async function ticket(input: TicketInput): Promise<TicketResult> {
 const isDue = (wish: StopRequest | null, phase: OpenPhase): boolean =>
   phase === 'undoing' ? stopsUndo(wish) : wish !== null && phase !== 'remediating';
 
-function tellFiling(run: TicketRun, { filing }: TicketInput): void {
+function recordTicketOpened(run: TicketRun, { filing }: TicketInput): void {
   run.happen({ type: 'filed', ticket: filing.id, violations: filing.violations, recurrenceOf: filing.recurrenceOf });
   run.takeKept(filing.violations);
   run.show('filed');

@@ -53,7 +53,7 @@ async function waitThrough(run: TicketRun, awaited: PersonAwaited): Promise<void
     if (expiresAt && between(run.now(), expiresAt) <= 0) return;
     if (next.what === 'tell') {
       chain = chain.slice(1);
-      await tell(run, next.who, { what, ...telling });
+      await notifyEscalationContacts(run, next.who, { what, ...telling });
     } else {
       await remind();
       remindAt = nextReminder();
@@ -63,7 +63,7 @@ async function waitThrough(run: TicketRun, awaited: PersonAwaited): Promise<void
 
 const isOver = ({ what, at }: Moment, now: Instant): boolean => what === 'expire' && between(now, at) <= 0;
 
-async function tell(
+async function notifyEscalationContacts(
   run: TicketRun,
   who: readonly string[],
   { what, kind, text }: PersonAwaited['telling'] & { readonly what: string },

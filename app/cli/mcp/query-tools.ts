@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { parseQuery } from '../../../src/domain/diagnosis/query.js';
 import { MedicError } from '../../../src/domain/errors.js';
-import { tellEvidence } from '../../../src/domain/render/story.js';
+import { formatEvidenceLine } from '../../../src/domain/render/story.js';
 import { untrusted } from '../../../src/reasoner/claude/untrusted.js';
 import type { Inquiry } from '../../ask/inquiry.js';
 import { EXIT } from '../exit-codes.js';
@@ -34,7 +34,7 @@ export const QUERY_TOOLS = [
     title: 'State of a service',
     description: 'How a service is right now, and what of it is broken.',
     input: { subject: Subject },
-    run: ({ subject }, options) => inquire(options, (inquiry) => tellState(inquiry, subject, options)),
+    run: ({ subject }, options) => inquire(options, (inquiry) => printClusterState(inquiry, subject, options)),
   }),
   tool({
     name: 'query',
@@ -43,11 +43,11 @@ export const QUERY_TOOLS = [
       'Asks a host or an API of a service, as tickets write it: `kv-1$ df -h /data` or `pd GET /pd/api/v1/stores`. What policy does not take for a read is refused.',
     input: { subject: Subject, query: z.string().min(1).max(2_000) },
     run: ({ subject, query }, options) =>
-      inquire(options, (inquiry) => tellAnswer(inquiry, { subject, query }, options)),
+      inquire(options, (inquiry) => printQueryResult(inquiry, { subject, query }, options)),
   }),
 ];
 
-async function tellState(inquiry: Inquiry, asked: string | undefined, { screen }: ToolOptions): Promise<number> {
+async function printClusterState(inquiry: Inquiry, asked: string | undefined, { screen }: ToolOptions): Promise<number> {
   const subject = subjectMeant(inquiry, { subject: asked });
   const { lines, broken, unknown } = await inquiry.lookAtPicture(subject);
   for (const line of [subject, ...lines]) screen.out(line);
@@ -56,7 +56,7 @@ async function tellState(inquiry: Inquiry, asked: string | undefined, { screen }
   return EXIT.ok;
 }
 
-async function tellAnswer(
+async function printQueryResult(
   inquiry: Inquiry,
   { subject, query }: { readonly subject: string | undefined; readonly query: string },
   { screen }: ToolOptions,
@@ -64,7 +64,7 @@ async function tellAnswer(
   const call = parseQuery(query);
   if (!call) throw new MedicError('MEDIC_USAGE', '`query` is neither `HOST$ COMMAND` nor `API GET /PATH`');
   const found = await inquiry.look(subjectMeant(inquiry, { subject }), call);
-  screen.out(tellEvidence(found));
+  screen.out(formatEvidenceLine(found));
   if (found.exit === null) return EXIT.failure;
   screen.out(untrusted(await inquiry.evidence.get(found.sha256), found.id));
   return EXIT.ok;

@@ -55,7 +55,7 @@ export interface Trial {
 }
 
 /** Describes a cluster spec, for example `prod, 3 pds, 8 stores, pd v7.5.1`. */
-export const tellLikeness = ({ name, shape, versions }: NonNullable<Campaign['like']>): string =>
+export const describeClusterSpec = ({ name, shape, versions }: NonNullable<Campaign['like']>): string =>
   [
     name,
     ...Object.entries(shape).map(([what, count]) => `${count} ${what}`),

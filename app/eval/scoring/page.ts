@@ -1,5 +1,5 @@
 import { bar } from './bar.js';
-import { type Campaign, NO_FAULT, tellLikeness } from './campaign.js';
+import { type Campaign, NO_FAULT, describeClusterSpec } from './campaign.js';
 import { type Html, html } from './html.js';
 import type { ScoredTrial, TrialRecord } from './record.js';
 import type { ArmScore, FaultScore, Score, Scores } from './scores.js';
@@ -35,7 +35,7 @@ export function pageOf(evaluation: Evaluation): string {
 <style>${{ markup: STYLE }}</style>
 <main id="top">
 <h1>${campaign.name}</h1>
-<p>${campaign.subject}, lab ${campaign.lab}, ${ranOn || `times ${campaign.profile}`}, demand ${campaign.demand}, seed ${campaign.seed}${campaign.like ? `, labs like ${tellLikeness(campaign.like)}` : null}. ${conditions}</p>
+<p>${campaign.subject}, lab ${campaign.lab}, ${ranOn || `times ${campaign.profile}`}, demand ${campaign.demand}, seed ${campaign.seed}${campaign.like ? `, labs like ${describeClusterSpec(campaign.like)}` : null}. ${conditions}</p>
 ${open > 0 ? html`<p class="lost">${open} of ${planned} trials have not ended yet.</p>` : null}
 ${scores.arms.map(headline)}
 <h2>Each fault</h2>

@@ -43,11 +43,11 @@ ${listed('Wrong with the service afterwards', troubles)}
 ${listed('Different from before when it was done', left)}
 ${listed('Different from before once the fault was taken away', changes)}
 ${clients ? html`<h3>Its clients</h3><ul><li>before: ${served(clients.before)}<li>until the operator was done: ${served(clients.during)}<li>afterwards: ${served(clients.after)}</ul>` : null}
-${stories.map(told)}
+${stories.map(renderTicket)}
 </article>`;
 }
 
-const told = ({ ticket, hypotheses, commands, timeline }: TicketNarrative): Html => html`<section>
+const renderTicket = ({ ticket, hypotheses, commands, timeline }: TicketNarrative): Html => html`<section>
 <h2>Ticket ${ticket}</h2>
 ${listed('Hypotheses', hypotheses)}
 <h3>Queries and commands</h3>

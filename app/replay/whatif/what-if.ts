@@ -60,8 +60,8 @@ export async function whatIf(options: WhatIfOptions): Promise<WhatIf> {
     service,
     note: (words) => notes.add(words),
   });
-  const was = await tellAll(options, { answers: AS_RECORDED, answer: null });
-  const is = await tellAll(options, { answers, answer: options.answer });
+  const was = await playAndCollectEvents(options, { answers: AS_RECORDED, answer: null });
+  const is = await playAndCollectEvents(options, { answers, answer: options.answer });
   if (was.end.divergence) notes.add(`the present code goes another way by itself, in turn ${was.end.divergence.turn}`);
   const story = was.end.divergence && options.trail ? options.trail : was.events;
   return {
@@ -82,7 +82,7 @@ function missing(name: string): never {
   throw new Error(`${name} stands before the turn and is not recorded`);
 }
 
-async function tellAll(
+async function playAndCollectEvents(
   { recording: { scripts }, turn, sandboxes }: WhatIfOptions,
   how: Pick<PlayOptions, 'answers' | 'answer'>,
 ) {

@@ -1,7 +1,7 @@
 import type { Result, Run } from './run.js';
 
 /** One test result, with the run that it came from. */
-export interface Told extends Result {
+export interface ResultWithRun extends Result {
   readonly run: Run;
 }
 
@@ -9,9 +9,9 @@ export interface Told extends Result {
 export type Course =
   | { readonly kind: 'passing' }
   /** The test both passed and failed on one commit, or fails intermittently. */
-  | { readonly kind: 'flaky'; readonly failed: readonly Told[]; readonly why: string }
+  | { readonly kind: 'flaky'; readonly failed: readonly ResultWithRun[]; readonly why: string }
   /** The test's most recent runs failed. `good` is the last pass before them, or `null` if there was none. */
-  | { readonly kind: 'broken' | 'once'; readonly failed: readonly Told[]; readonly good: Told | null };
+  | { readonly kind: 'broken' | 'once'; readonly failed: readonly ResultWithRun[]; readonly good: ResultWithRun | null };
 
 /**
  * Probability threshold. A failure streak at least this likely, given the test's flake rate, is attributed to
@@ -20,7 +20,7 @@ export type Course =
 const BY_CHANCE = 0.05;
 
 /** Classifies the results of one test, which must be ordered oldest first. */
-export function courseOf(told: readonly Told[]): Course {
+export function courseOf(told: readonly ResultWithRun[]): Course {
   const lastGood = told.findLastIndex(({ outcome }) => outcome !== 'failed');
   const before = told.slice(0, lastGood + 1);
   const failed = told.slice(lastGood + 1);
@@ -41,13 +41,13 @@ const BOTH = 'it passed and failed on the same commit';
  * Returns the reason why a test counts as flaky, or `null` if there is no evidence. A single failure between two passes
  * may have been a real bug that was fixed.
  */
-function whyFlaky(told: readonly Told[]): string | null {
+function whyFlaky(told: readonly ResultWithRun[]): string | null {
   if (told.some(({ outcome }) => outcome === 'flaky')) return 'it failed and passed within one run';
-  const isMended = (each: Told, at: number) => each.outcome === 'failed' && told[at + 1]?.outcome === 'passed';
+  const isMended = (each: ResultWithRun, at: number) => each.outcome === 'failed' && told[at + 1]?.outcome === 'passed';
   const ends = told.flatMap((each, at) => (isMended(each, at) ? [at] : []));
   if (ends.some((at) => isOneCommit(told[at], told[at + 1]))) return BOTH;
   return ends.length > 1 ? `it failed ${ends.length} times and passed again each time` : null;
 }
 
-const isOneCommit = (a: Told | undefined, b: Told | undefined): boolean =>
+const isOneCommit = (a: ResultWithRun | undefined, b: ResultWithRun | undefined): boolean =>
   a !== undefined && a.run.commit !== null && a.run.commit === b?.run.commit;

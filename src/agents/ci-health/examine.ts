@@ -3,7 +3,7 @@ import { counted } from '../../domain/render/story.js';
 import { jsonOf } from '../../domain/text/json.js';
 import type { Material } from '../material.js';
 import { type Commit, readCommits } from './commits.js';
-import { courseOf, type Told } from './course.js';
+import { courseOf, type ResultWithRun } from './course.js';
 import { historiesOf } from './history.js';
 import { readJunit } from './junit.js';
 import { readLog } from './log.js';
@@ -69,7 +69,7 @@ const RANKS: readonly Kind[] = ['broken', 'once', 'flaky'];
 const rank = ({ course }: Group): number => RANKS.indexOf(course.kind);
 
 /** Groups tests that started failing in the same run with the same message, since they likely share a cause. */
-function grouped(histories: ReadonlyMap<string, readonly Told[]>): Group[] {
+function grouped(histories: ReadonlyMap<string, readonly ResultWithRun[]>): Group[] {
   const groups = new Map<string, Group>();
   for (const [test, told] of histories) {
     const course = courseOf(told);

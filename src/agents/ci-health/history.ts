@@ -1,6 +1,6 @@
 import type { Commit } from './commits.js';
 import { isSame } from './commits.js';
-import type { Told } from './course.js';
+import type { ResultWithRun } from './course.js';
 import type { ReadLog } from './log.js';
 import { BUILD } from './log.js';
 import type { Run } from './run.js';
@@ -9,9 +9,9 @@ import type { Run } from './run.js';
  * Returns each test's results across all runs, oldest first. If the runs span several branches, each branch gets its
  * own history.
  */
-export function historiesOf(runs: readonly Run[], commits: readonly Commit[]): ReadonlyMap<string, readonly Told[]> {
+export function historiesOf(runs: readonly Run[], commits: readonly Commit[]): ReadonlyMap<string, readonly ResultWithRun[]> {
   const branches = new Set(runs.map(({ branch }) => branch));
-  const histories = new Map<string, Told[]>();
+  const histories = new Map<string, ResultWithRun[]>();
   for (const run of withSilentPasses(inOrder(runs, commits)))
     for (const [test, result] of run.results) {
       const name = branches.size > 1 ? `${test} (${run.branch ?? 'no branch'})` : test;

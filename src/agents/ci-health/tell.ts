@@ -1,7 +1,7 @@
 import { type Finding, few } from '../../domain/agents/agent-report.js';
 import { counted } from '../../domain/render/story.js';
 import { between, type Commit, isSame } from './commits.js';
-import type { Course, Told } from './course.js';
+import type { Course, ResultWithRun } from './course.js';
 
 /** Tests with the same classification and the same cause. */
 export interface Group {
@@ -16,12 +16,12 @@ export function findingOf({ tests, course }: Group, commits: readonly Commit[]):
   const [first] = course.failed;
   const about = tests.length === 1 ? (tests[0] ?? '') : `${counted(tests.length, 'test')} that fail alike`;
   const names = tests.length === 1 ? [] : few(tests, MOST_NAMES);
-  const why = course.kind === 'flaky' ? [course.why, tellFailures(course.failed)] : sinceWhen(course, commits);
+  const why = course.kind === 'flaky' ? [course.why, describeFailures(course.failed)] : sinceWhen(course, commits);
   const says = first?.says ? [`it says: ${first.says}`] : [];
   return { kind: course.kind, about, because: [...names, ...why, ...says] };
 }
 
-const tellFailures = (failed: readonly Told[]): string =>
+const describeFailures = (failed: readonly ResultWithRun[]): string =>
   `failed in ${few(
     failed.map(({ run }) => run.name),
     MOST_NAMES,
@@ -34,19 +34,19 @@ function sinceWhen({ failed, good }: Broken, commits: readonly Commit[]): readon
   const runs = `failed in ${failed.length === 1 ? 'the last run' : `the last ${failed.length} runs`}, first in ${first?.run.name}`;
   const since = first?.run.commit;
   if (!since) return [runs, ...lastGood(good), 'no report names its commit'];
-  if (good === null) return [runs, `on ${tellCommit(since, first.run.by, commits)}; none of the runs before passed`];
+  if (good === null) return [runs, `on ${describeCommit(since, first.run.by, commits)}; none of the runs before passed`];
   if (good.run.commit === since) return [runs, `${short(since)} had passed before: no change of the code broke it`];
   const suspects = good.run.commit ? between(commits, good.run.commit, since) : null;
   const others = suspects && suspects.length > 1 ? few(suspects.map(formatCommit), MOST_NAMES) : [];
   return [
     runs,
-    `since ${tellCommit(since, first.run.by, commits)}`,
+    `since ${describeCommit(since, first.run.by, commits)}`,
     ...lastGood(good),
     ...others.map((one) => `may be ${one}`),
   ];
 }
 
-const lastGood = (good: Told | null): string[] =>
+const lastGood = (good: ResultWithRun | null): string[] =>
   good ? [`last passed in ${good.run.name}${good.run.commit ? ` on ${short(good.run.commit)}` : ''}`] : [];
 
 const short = (hash: string): string => hash.slice(0, 12);
@@ -54,7 +54,7 @@ const short = (hash: string): string => hash.slice(0, 12);
 const formatCommit = ({ hash, by, subject }: Commit): string =>
   `${short(hash)}${by ? ` by ${by}` : ''}${subject ? `: ${subject}` : ''}`;
 
-function tellCommit(hash: string, by: string | null, commits: readonly Commit[]): string {
+function describeCommit(hash: string, by: string | null, commits: readonly Commit[]): string {
   const known = commits.find((commit) => isSame(commit.hash, hash));
   return formatCommit({ hash, by: known?.by ?? by, subject: known?.subject ?? '' });
 }

@@ -3,7 +3,7 @@ import { oneLine } from '../../domain/text/plain-text.js';
 import type { Result, Run } from './run.js';
 
 /** One workflow run, as reported by GitHub's API and webhooks. */
-const Told = z.object({
+const GithubRunSchema = z.object({
   name: z.string().nullish(),
   head_sha: z.string(),
   head_branch: z.string().nullish(),
@@ -14,19 +14,19 @@ const Told = z.object({
   head_commit: z.object({ author: z.object({ name: z.string() }).nullish() }).nullish(),
 });
 
-export type ToldRun = z.infer<typeof Told>;
+export type GithubRun = z.infer<typeof GithubRunSchema>;
 
 const Ended = z.object({
   action: z.literal('completed'),
   repository: z.object({ full_name: z.string() }),
-  workflow_run: Told,
+  workflow_run: GithubRunSchema,
 });
 
 /**
  * Extracts the completed run and its repository from a webhook payload, discarding the rest. Returns `null` if the
  * payload is not a completed run.
  */
-export function runIn(payload: unknown): { readonly repository: string; readonly run: ToldRun } | null {
+export function runIn(payload: unknown): { readonly repository: string; readonly run: GithubRun } | null {
   const read = Ended.safeParse(payload);
   return read.success ? { repository: read.data.repository.full_name, run: read.data.workflow_run } : null;
 }
@@ -54,7 +54,7 @@ const Listed = z
     head_commit: undefined,
   }));
 
-const One = z.union([Told, Listed]);
+const One = z.union([GithubRunSchema, Listed]);
 const Some = z.union([
   z.object({ workflow_runs: z.array(One) }).transform(({ workflow_runs }) => workflow_runs),
   z.object({ workflow_run: One }).transform(({ workflow_run }) => [workflow_run]),

@@ -17,14 +17,14 @@ export function examineCosts(material: readonly Material[]): AgentReport {
   const all = together(costs);
   const rises = costs
     .flatMap((one) => ({ one, change: riseIn(one) }))
-    .flatMap(({ one, change }) => (change && isWorthTelling(change, all) ? [{ costs: one, change }] : []))
+    .flatMap(({ one, change }) => (change && isSignificant(change, all) ? [{ costs: one, change }] : []))
     .sort((a, b) => extraOf(b.change) - extraOf(a.change));
   const forecast = forecastOf(all);
   const isOver = budget !== null && forecast.total > budget;
   const verdict = isOver ? 'over budget' : rises.length > 0 ? 'risen' : 'as usual';
   const words = [
-    tellForecast(forecast, budget),
-    ...rises.slice(0, 1).map(({ costs: of, change }) => `${of.name} ${tellChange(change)}`),
+    describeForecast(forecast, budget),
+    ...rises.slice(0, 1).map(({ costs: of, change }) => `${of.name} ${describeIncrease(change)}`),
   ];
   return {
     ...{
@@ -83,7 +83,7 @@ function tooLittle(costs: readonly Costs[], gaps: readonly string[]): AgentRepor
 }
 
 /** Checks whether a rise is significant, meaning that it exceeds 1% of the average total daily cost. */
-const isWorthTelling = (change: Change, all: Costs): boolean => extraOf(change) > 0.01 * mean(all.days.slice(-28));
+const isSignificant = (change: Change, all: Costs): boolean => extraOf(change) > 0.01 * mean(all.days.slice(-28));
 
 const extraOf = ({ usual, now }: Change): number => now - usual;
 
@@ -110,10 +110,10 @@ function forecastOf(all: Costs): Forecast {
 
 const money = (amount: number): string => amount.toFixed(2);
 
-const tellForecast = ({ month, total }: Forecast, budget: number | null): string =>
+const describeForecast = ({ month, total }: Forecast, budget: number | null): string =>
   `${month} comes to ${money(total)}${budget === null ? '' : ` of ${money(budget)}`}`;
 
-const tellChange = ({ usual, now }: Change): string =>
+const describeIncrease = ({ usual, now }: Change): string =>
   usual > 0
     ? `cost ${(now / usual).toFixed(1)} times as much as usual`
     : `cost ${money(now)} a day, and nothing before`;

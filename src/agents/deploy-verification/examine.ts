@@ -13,7 +13,7 @@ import { type ReadMeasured, readMeasured } from './measured.js';
 /** Decides whether to keep or roll back a deploy, based on metrics from before and after it. */
 export function examineDeploy(material: readonly Material[]): AgentReport {
   const { deploy, objectives, series, measured, gaps } = readAll(material);
-  if (!deploy) return cannotTell('no file says when the deploy was', gaps);
+  if (!deploy) return inconclusiveReport('no file says when the deploy was', gaps);
   const judged = [
     ...series.map((one) => evaluateSeries(one, { ...deploy, objectives: [...deploy.objectives, ...objectives] })),
     ...measured.flatMap((one) => evaluateMeasurement(one, deploy)),
@@ -80,7 +80,7 @@ function readOne(one: Material): Read {
   return { ...nothing, gaps: [`${one.name}: ${why}`] };
 }
 
-const cannotTell = (why: string, gaps: readonly string[]): AgentReport => ({
+const inconclusiveReport = (why: string, gaps: readonly string[]): AgentReport => ({
   ...{ verdict: 'cannot tell', needs: 'person', summary: `cannot tell: ${why}`, findings: [], plan: [], gaps },
 });
 

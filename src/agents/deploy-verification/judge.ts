@@ -38,12 +38,12 @@ export function evaluateSeries({ name, points }: Series, { at, objectives }: Dep
   const objective = objectives.find(({ series }) => name.toLowerCase().includes(series.toLowerCase()));
   if (objective) return say(...byObjective(objective, shift));
   const bad = BAD_UP.test(name) ? 1 : BAD_DOWN.test(name) ? -1 : 0;
-  if (!isClear(shift)) return say('well', `as before: ${tell(shift)}`);
-  if (bad === 0) return say('unknown', `${tell(shift)}; give an objective that says which way is worse`);
-  if (bad * shift.z < 0) return say('well', `better: ${tell(shift)}`);
+  if (!isClear(shift)) return say('well', `as before: ${describeShift(shift)}`);
+  if (bad === 0) return say('unknown', `${describeShift(shift)}; give an objective that says which way is worse`);
+  if (bad * shift.z < 0) return say('well', `better: ${describeShift(shift)}`);
   return hadBegun(values(before), bad)
-    ? say('unknown', `${tell(shift)}, but it was getting worse before the deploy`)
-    : say('worse', `${tell(shift)}, more than chance gives`);
+    ? say('unknown', `${describeShift(shift)}, but it was getting worse before the deploy`)
+    : say('worse', `${describeShift(shift)}, more than chance gives`);
 }
 
 const isClear = ({ before, after, z }: Shift, sure = SURE): boolean =>
@@ -64,11 +64,11 @@ function byObjective(objective: Objective, shift: Shift): [SeriesVerdict['says']
   const { below = Infinity, above = -Infinity } = objective;
   const holds = (value: number) => value < below && value > above;
   const bound = Number.isFinite(below) ? `below ${below}` : `above ${above}`;
-  if (holds(shift.after)) return ['well', `${tell(shift)}; it has to be ${bound}`];
-  if (!holds(shift.before)) return ['unknown', `${tell(shift)}; it has to be ${bound}, and was not before either`];
-  return ['worse', `${tell(shift)}; it has to be ${bound}`];
+  if (holds(shift.after)) return ['well', `${describeShift(shift)}; it has to be ${bound}`];
+  if (!holds(shift.before)) return ['unknown', `${describeShift(shift)}; it has to be ${bound}, and was not before either`];
+  return ['worse', `${describeShift(shift)}; it has to be ${bound}`];
 }
 
-const tell = ({ before, after }: Shift): string => `${short(before)} before, ${short(after)} after`;
+const describeShift = ({ before, after }: Shift): string => `${short(before)} before, ${short(after)} after`;
 
 const short = (value: number): string => `${Number(value.toPrecision(3))}`;

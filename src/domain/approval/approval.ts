@@ -43,7 +43,7 @@ export interface ApprovalNeed {
 export const canBeMet = ({ people, unsigned, who }: ApprovalNeed): boolean => unsigned || who.length >= people;
 
 /** `two people, of ana, ben, eva`, `anybody, unsigned too` */
-export function tellNeed({ people, unsigned, who }: ApprovalNeed): string {
+export function describeRequiredApprovers({ people, unsigned, who }: ApprovalNeed): string {
   if (unsigned) return 'anybody, unsigned too';
   const count = people === 2 ? 'two people' : 'one person';
   if (who.length === 0) return `${count}, and medic.yaml names nobody who may`;

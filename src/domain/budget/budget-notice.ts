@@ -10,7 +10,7 @@ export interface BudgetNotice {
 }
 
 /** Notices to send, and ledger totals that record them so that each is sent only once. */
-export interface Told {
+export interface NoticeResult {
   readonly books: LedgerTotals;
   readonly notices: readonly BudgetNotice[];
 }
@@ -19,10 +19,10 @@ export interface Told {
  * Warns about each account that has reached its warning threshold. A month, agent or ticket account is warned once, and
  * again only if its ceiling is raised. No warning follows a notice that the ceiling was reached.
  */
-export const warn = (books: LedgerTotals, scopes: readonly Scope[], ceilings: Ceilings): Told =>
-  scopes.reduce<Told>((told, scope) => warnOf(told, scope, ceilings), { books, notices: [] });
+export const warn = (books: LedgerTotals, scopes: readonly Scope[], ceilings: Ceilings): NoticeResult =>
+  scopes.reduce<NoticeResult>((told, scope) => warnOf(told, scope, ceilings), { books, notices: [] });
 
-function warnOf(told: Told, scope: Scope, ceilings: Ceilings): Told {
+function warnOf(told: NoticeResult, scope: Scope, ceilings: Ceilings): NoticeResult {
   const account = accountOf(told.books, scope);
   const ceiling = ceilingOf(scope, ceilings);
   if (!account || ceiling === null || !isWarning(account, ceiling, ceilings.warnAt)) return told;
@@ -39,11 +39,11 @@ function warnOf(told: Told, scope: Scope, ceilings: Ceilings): Told {
  * Records that this account's ceiling refused a call, and notifies once, as with warnings. There is no notice for an
  * agent without an account, because its tickets show the refusal.
  */
-export function tellReached(
+export function recordCeilingReached(
   books: LedgerTotals,
   scope: Scope,
   { ceiling, reason }: { ceiling: number; reason: string },
-): Told {
+): NoticeResult {
   const account = accountOf(books, scope);
   const isTold = !account || ceiling <= (account.reached ?? -1);
   return {

@@ -12,7 +12,7 @@ import {
   type Scope,
   scopesOf,
 } from './budget-books.js';
-import { tellReached, warn } from './budget-notice.js';
+import { recordCeilingReached, warn } from './budget-notice.js';
 import { type Ceilings, ceilingOf, refusalOf } from './ceilings.js';
 import { type Changed, count, countInMonth, firstAnswer, type Ledger } from './ledger-state.js';
 import { dollars, type Micros } from './money.js';
@@ -113,7 +113,7 @@ function refuse(
   { id, at }: Held,
   { scope, ceiling, reason }: Refusal,
 ): Changed & { answer: ReserveAnswer } {
-  const { books, notices } = tellReached(ledger.books, scope, { ceiling, reason });
+  const { books, notices } = recordCeilingReached(ledger.books, scope, { ceiling, reason });
   const refused = [...ledger.refused, { id, ceiling: scope.kind, reason }];
   const { refused: before } = ledger.counts;
   const counts = { ...ledger.counts, refused: { ...before, [scope.kind]: before[scope.kind] + 1 } };

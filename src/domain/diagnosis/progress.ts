@@ -37,7 +37,7 @@ export const NOTHING_NOTED: Progress = { noted: [], idle: 0, repeats: [], world:
 /** Maximum number of entries, after which the oldest is dropped. A ticket has about 30 turns of at most 8 queries. */
 export const MAX_NOTED = 200;
 /** Number of consecutive turns without progress after which the reasoner is warned about what it is repeating. */
-export const TELL_AFTER = 3;
+export const WARN_AFTER_TURNS = 3;
 /** Number of consecutive turns without progress after which the ticket is escalated. */
 export const GIVE_UP_AFTER = 6;
 
@@ -110,17 +110,17 @@ export const noteNews = (progress: Progress): Progress => ({ ...progress, ...NOT
 
 /** Returns a warning for the reasoner, once per run of idle turns, and otherwise `null`. */
 export function warningOf(before: Progress, now: Progress): string | null {
-  if (now.idle < TELL_AFTER || before.idle >= TELL_AFTER) return null;
-  return `${told(now)}. Ask or propose something else, or hand over: after ${GIVE_UP_AFTER} a person takes over`;
+  if (now.idle < WARN_AFTER_TURNS || before.idle >= WARN_AFTER_TURNS) return null;
+  return `${describeIdleTurns(now)}. Ask or propose something else, or hand over: after ${GIVE_UP_AFTER} a person takes over`;
 }
 
 /** Returns the reason to escalate, or `null` if the ticket can continue. */
 export const whyStuck = (progress: Progress): string | null =>
-  progress.idle < GIVE_UP_AFTER ? null : `no progress: ${told(progress)}`;
+  progress.idle < GIVE_UP_AFTER ? null : `no progress: ${describeIdleTurns(progress)}`;
 
 const NOT_IDLE = { idle: 0, repeats: [] } as const;
 
-const told = ({ idle, repeats }: Progress): string =>
+const describeIdleTurns = ({ idle, repeats }: Progress): string =>
   `${idle} turns in a row brought nothing new: ${repeats.join(' | ')}`;
 
 function note(progress: Progress, notes: readonly Noted[], what: string): Progress {

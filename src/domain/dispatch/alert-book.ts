@@ -32,7 +32,7 @@ export const NO_ALERTS: AlertTracker = { firing: new Map(), told: new Set() };
 export const MOST_FIRING = 20_000;
 /** Limits on individually reported alerts: per severity and node (or no node), and in total. */
 const MOST_ALIKE = 10;
-const MOST_TOLD = 100;
+const MAX_REPORTED = 100;
 /** Maximum number of alert names in the summary of the remaining alerts. */
 const MOST_NAMES = 5;
 
@@ -90,7 +90,7 @@ function shownOf({ firing }: AlertTracker): Map<string, Violation> {
     const kind = `${violation.severity} ${violation.target}`;
     const count = alike.get(kind) ?? 0;
     alike.set(kind, count + 1);
-    if (count < MOST_ALIKE && shown.size < MOST_TOLD) shown.set(violation.fingerprint, violation);
+    if (count < MOST_ALIKE && shown.size < MAX_REPORTED) shown.set(violation.fingerprint, violation);
     else others.push(violation);
   }
   const line = lineOf(others);

@@ -25,17 +25,17 @@ export function routeOf(event: Event, agents: readonly Declared[]): Route {
   const fitting = claimsOf(event, agents).filter(({ asks }) => asks !== null);
   const most = Math.max(...fitting.map(({ asks }) => asks ?? 0));
   const [first, ...others] = fitting.filter(({ asks }) => asks === most);
-  if (!first) return { agent: null, because: `no agent declares ${tellEvent(event)}` };
+  if (!first) return { agent: null, because: `no agent declares ${describeRoutedEvent(event)}` };
   if (others.length === 0) return { agent: first.agent, because: first.why };
   const names = [first, ...others].map(({ agent }) => agent).join(' and ');
-  return { agent: null, because: `${names} declare ${tellEvent(event)} alike` };
+  return { agent: null, because: `${names} declare ${describeRoutedEvent(event)} alike` };
 }
 
 /** Returns each agent's match result, to explain the routing. */
 export const claimsOf = (event: Event, agents: readonly Declared[]): readonly Claim[] =>
   agents.map(({ name, triggers = [] }) => {
     const best = triggers.filter((trigger) => whyNot(trigger, event) === null).sort((a, b) => countConditions(b) - countConditions(a))[0];
-    if (best) return { agent: name, asks: countConditions(best), why: `it declares ${tellTrigger(best)}` };
+    if (best) return { agent: name, asks: countConditions(best), why: `it declares ${describeTrigger(best)}` };
     const nearest = triggers.find(({ from }) => from === event.from);
     return {
       agent: name,
@@ -61,10 +61,10 @@ function whyNot({ from, kind, when = {} }: Trigger, event: Event): string | null
 const has = (values: readonly string[], given: string): boolean =>
   values.some((value) => value.toLowerCase() === given.toLowerCase());
 
-const tellEvent = ({ from, kind }: Event): string => `${from} ${kind}`;
+const describeRoutedEvent = ({ from, kind }: Event): string => `${from} ${kind}`;
 
 /** `file junit or test-log`, `github workflow_run with conclusion failure` */
-export function tellTrigger({ from, kind = [], when = {} }: Trigger): string {
+export function describeTrigger({ from, kind = [], when = {} }: Trigger): string {
   const fields = Object.entries(when).map(([name, values]) => `${name} ${values.join(' or ')}`);
   return [from, kind.join(' or '), fields.length > 0 ? `with ${fields.join(', ')}` : ''].filter(Boolean).join(' ');
 }

@@ -5,7 +5,7 @@ import type { Evidence } from '../diagnosis/evidence.js';
 import type { Hypothesis } from '../diagnosis/hypothesis.js';
 import { describeCall } from '../diagnosis/query.js';
 import type { TicketId } from '../ids.js';
-import { tellAuthor, tellEvidence, tellGrounds, tellInverse, formatPolicyDecision } from './story.js';
+import { formatAuthor, formatEvidenceLine, describeJustification, describeRollback, formatPolicyDecision } from './story.js';
 
 /*
  * The content of the approval card, except for time-dependent parts. It is both displayed and hashed, and a decision
@@ -30,7 +30,7 @@ export const caseSections = (of: Case): readonly [Section, Section, ...Section[]
   ['ticket', [`${of.id}  severity ${of.severity}`]],
   ['symptom', [of.symptom]],
   ['why', why(of)],
-  ...tellGrounds(of.proposal).map(({ name, words }): Section => [name, [words]]),
+  ...describeJustification(of.proposal).map(({ name, words }): Section => [name, [words]]),
 ];
 
 /** A plan and its policy decisions. */
@@ -53,7 +53,7 @@ export const planSections = ({ proposal, steps, basis, margin }: RuledPlan): rea
 
 /** `PROPOSAL #2  start the store tikv-0 (by ana)` */
 export const cardTitle = ({ number, title, by, signed }: Omit<Proposal, 'steps'>): string =>
-  `PROPOSAL #${number}  ${title}${by === undefined ? '' : ` (by ${tellAuthor({ by, signed })})`}`;
+  `PROPOSAL #${number}  ${title}${by === undefined ? '' : ` (by ${formatAuthor({ by, signed })})`}`;
 
 /** Approving a plan also approves its automatic rollback. */
 const IF_WORSE: Section = ['if worse', ['what ran is undone by itself, the last step first']];
@@ -65,7 +65,7 @@ function why({ proposal, board, evidence }: Case): string[] {
   const refuted = board.filter(({ status }) => status === 'refuted').map(ruledOut);
   return [
     leading ? believed(leading) : causeName(proposal.cause),
-    ...evidence.filter(({ id }) => cited.has(id)).map((each) => `  ${tellEvidence(each)}`),
+    ...evidence.filter(({ id }) => cited.has(id)).map((each) => `  ${formatEvidenceLine(each)}`),
     ...(refuted.length > 0 ? [`ruled out: ${refuted.join(', ')}`] : []),
   ];
 }
@@ -85,14 +85,14 @@ function stepLines(step: Step, ruled: StepPolicyDecision | undefined): string[] 
     ...(isFlat ? [] : commands.map((command, i) => `  runs ${i + 1}. ${command}`)),
     ...(ruled ? [`  ${formatPolicyDecision(ruled.ruling)}`] : []),
     ...(ruled?.trial ? ['  tried without a change, it says:', ...ruled.trial.map((line) => `    ${line}`)] : []),
-    `  undo: ${tellInverse(step)}`,
+    `  undo: ${describeRollback(step)}`,
     ...(step.inverse.kind === 'restore' ? [`    ${describeCall(step.inverse.call)}`] : []),
   ];
 }
 
 /** Formats the facts that policy checked for a plan with `steps` steps. A fact common to all steps appears once. */
 export function basisWords(basis: Basis, steps: number): string {
-  const facts = basis.filter(isTold).map(({ fact, value }) => `${inWords(fact)}: ${value}`);
+  const facts = basis.filter(isDisplayed).map(({ fact, value }) => `${inWords(fact)}: ${value}`);
   const isOfAll = (words: string) => facts.filter((other) => bare(other) === bare(words)).length === steps;
   return [...new Set(facts.map((words) => (isOfAll(words) ? bare(words) : words)))].join(' · ');
 }
@@ -103,4 +103,4 @@ const inWords = (fact: string): string => fact.replace('gaps in the picture', 'g
 const bare = (words: string): string => words.replace(/^step \d+: /, '');
 
 /** Checks whether to display a fact. Commands and rollbacks are already shown with their step. */
-const isTold = ({ fact, compare }: BasisFact): boolean => compare !== 'shown' && !/(^|: )(command|undo)$/.test(fact);
+const isDisplayed = ({ fact, compare }: BasisFact): boolean => compare !== 'shown' && !/(^|: )(command|undo)$/.test(fact);

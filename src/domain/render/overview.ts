@@ -1,5 +1,5 @@
 import { reportSections } from '../agents/agent-report.js';
-import { tellNeed } from '../approval/approval.js';
+import { describeRequiredApprovers } from '../approval/approval.js';
 import { confidenceOf, leading } from '../diagnosis/board.js';
 import { causeName } from '../diagnosis/cause.js';
 import type { Evidence } from '../diagnosis/evidence.js';
@@ -10,9 +10,9 @@ import type { Instant } from '../ids.js';
 import { isClosed } from '../ticket/phases.js';
 import type { Pending, Ticket } from '../ticket/ticket.js';
 import type { Section } from './card.js';
-import { dots, tellAuthor, tellEvidence, formatPolicyDecision, tellSpent } from './story.js';
+import { dots, formatAuthor, formatEvidenceLine, formatPolicyDecision, formatTicketUsage } from './story.js';
 import { listSymptoms, withAge } from './symptom-lines.js';
-import { tellTime } from './tell-time.js';
+import { formatUtcTime } from './tell-time.js';
 
 /** Maximum number of lines per section. The rest are only counted. */
 const MOST = 3;
@@ -30,12 +30,12 @@ export function overview(ticket: Ticket, now?: Instant): readonly Section[] {
     ['wrong', listSymptoms(ticket, now)],
     ['cluster', lastState(ticket, now)],
     ['cause', cause(ticket, now)],
-    ['evidence', few(evidence(ticket).map(tellEvidence))],
+    ['evidence', few(evidence(ticket).map(formatEvidenceLine))],
     ['ruled out', ruledOut(ticket)],
     ['tried', few(tried(ticket))],
     ...(ticket.pending ? plan(ticket.pending, now) : []),
     ['proof', proof(ticket)],
-    ['used', isClosed(ticket.phase) ? [tellSpent(ticket.spent)] : []],
+    ['used', isClosed(ticket.phase) ? [formatTicketUsage(ticket.spent)] : []],
   ];
   return sections.filter(([, lines]) => lines.length > 0);
 }
@@ -52,7 +52,7 @@ function buildAgentRunOverview(ticket: Ticket): readonly Section[] {
     ['tried', few(tried(ticket))],
     ...(ticket.pending ? plan(ticket.pending) : []),
     ['proof', proof(ticket)],
-    ['used', isClosed(ticket.phase) ? [tellSpent(spent)] : []],
+    ['used', isClosed(ticket.phase) ? [formatTicketUsage(spent)] : []],
   ];
   return sections.filter(([, lines]) => lines.length > 0);
 }
@@ -117,14 +117,14 @@ function plan({ proposal, ruling, need, approvals = [], expiresAt, changes = [] 
   const { number, title, by, steps, effect, risk } = proposal;
   const calls = steps.slice(0, MOST).map(({ call }) => describeCall(call));
   const more = steps.length - calls.length;
-  const given = approvals.map((approval) => `; yes by ${approval.by}, until ${tellTime(approval.expiresAt, now)}`);
+  const given = approvals.map((approval) => `; yes by ${approval.by}, until ${formatUtcTime(approval.expiresAt, now)}`);
   return [
-    ['proposed', [`#${number} ${title}${by === undefined ? '' : ` (by ${tellAuthor(proposal)})`}`]],
+    ['proposed', [`#${number} ${title}${by === undefined ? '' : ` (by ${formatAuthor(proposal)})`}`]],
     ['runs', [...calls, ...(more > 0 ? [`and ${more} more steps`] : [])]],
     ['effect', [`${effect}; risk: ${risk}`]],
     ['changed', few(changes)],
     ['policy', [ruling ? formatPolicyDecision(ruling) : 'is being asked']],
-    ['approval', need && expiresAt ? [`${tellNeed(need)}${given.join('')}`] : []],
+    ['approval', need && expiresAt ? [`${describeRequiredApprovers(need)}${given.join('')}`] : []],
   ];
 }
 

@@ -7,7 +7,7 @@ import { boardLines } from './board-lines.js';
 import type { Section } from './card.js';
 import { listNextCommands } from './next-verbs.js';
 import { inColumns, overview } from './overview.js';
-import { seconds, tell, tellEvidence } from './story.js';
+import { seconds, renderTimelineEvent, formatEvidenceLine } from './story.js';
 
 /**
  * Writes the handoff summary: the reason for the escalation, a one-screen overview and the available commands. The
@@ -57,11 +57,11 @@ export function writeReport(ticket: Ticket): string {
     '',
     `Times count from ${start}.`,
     '',
-    ...ticket.trail.events.flatMap((event) => tellForReport(event, start)),
+    ...ticket.trail.events.flatMap((event) => formatReportEvent(event, start)),
     '',
     '## Evidence',
     '',
-    ...bullets(ticket.evidence.map((e) => `${tellEvidence(e)} (sha256 ${e.sha256.slice(0, 12)}, ${e.bytes} bytes)`)),
+    ...bullets(ticket.evidence.map((e) => `${formatEvidenceLine(e)} (sha256 ${e.sha256.slice(0, 12)}, ${e.bytes} bytes)`)),
     '',
   ].join('\n');
 }
@@ -89,8 +89,8 @@ function clients({ trail: { events } }: Ticket): Section[] {
 const bullets = (lines: readonly string[]): string[] =>
   (lines.length > 0 ? lines : ['nothing']).map((line) => `- ${inMarkdown(line)}`);
 
-function tellForReport(event: TimelineEvent, start: string): string[] {
-  const { tag, lines, details } = tell(event);
+function formatReportEvent(event: TimelineEvent, start: string): string[] {
+  const { tag, lines, details } = renderTimelineEvent(event);
   const [first, ...rest] = [...lines, ...details];
   return [
     `- t+${seconds(between(start, event.at))} **${tag}** ${inMarkdown(first ?? '')}`,

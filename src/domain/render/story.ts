@@ -22,7 +22,7 @@ export interface Paragraph {
 }
 
 /** Renders one timeline event. The demo, `watch`, `trail`, `replay` and the report all use it. */
-export function tell(event: TimelineEvent): Paragraph {
+export function renderTimelineEvent(event: TimelineEvent): Paragraph {
   const { tag, lines, details = [] } = words(event);
   return { tag, lines, details };
 }
@@ -42,7 +42,7 @@ function words(event: TimelineEventData): Words {
     case 'recalled':
       return { tag: 'known', lines: event.failure ? [`not looked up: ${event.failure}`] : memoryLines(event.memory) };
     case 'moved':
-      return tellMove(event);
+      return describeTransition(event);
     case 'sighted':
       return { tag: 'also', lines: event.violations.map((v) => `${v.invariant}: ${v.message}`) };
     case 'cleared':
@@ -60,7 +60,7 @@ function words(event: TimelineEventData): Words {
     case 'examined':
       return { tag: 'found', lines: [event.report.summary], details: reportLines(event.report) };
     case 'looked':
-      return { tag: 'queries', lines: event.evidence.map(tellEvidence), details: [`why: ${event.why}`] };
+      return { tag: 'queries', lines: event.evidence.map(formatEvidenceLine), details: [`why: ${event.why}`] };
     case 'waited':
       return { tag: 'waits', lines: [`until ${event.until}: ${event.why}`] };
     case 'thought':
@@ -75,7 +75,7 @@ function words(event: TimelineEventData): Words {
         lines: event.missing.map((missing) => `${RETURNED[event.about ?? 'proposal']}: ${missing}`),
       };
     case 'proposed':
-      return { tag: `plan #${event.proposal.number}`, ...tellProposal(event.proposal) };
+      return { tag: `plan #${event.proposal.number}`, ...describeProposal(event.proposal) };
     case 'ruled':
       return {
         tag: 'policy',
@@ -93,7 +93,7 @@ function words(event: TimelineEventData): Words {
         ],
       };
     case 'decided':
-      return { tag: 'answer', lines: [tellAnswer(event)] };
+      return { tag: 'answer', lines: [formatProposalResponse(event)] };
     case 'unauthorised':
       return {
         tag: 'answer',
@@ -103,7 +103,7 @@ function words(event: TimelineEventData): Words {
     case 'amended':
       return {
         tag: 'amended',
-        lines: [`#${event.proposal} by ${tellAuthor(event)}, as #${event.to}${noted(event.note)}`],
+        lines: [`#${event.proposal} by ${formatAuthor(event)}, as #${event.to}${noted(event.note)}`],
       };
     case 'taken':
       return { tag: 'taken', lines: [`by ${event.by}: ${event.reason}; Medic only watches`] };
@@ -118,7 +118,7 @@ function words(event: TimelineEventData): Words {
         ? { tag: 'gate', lines: [], details: [`open: ${event.reason}`] }
         : { tag: 'gate', lines: [`shut: ${event.reason}`] };
     case 'acted':
-      return tellAct(event);
+      return describeAction(event);
     case 'settled':
       return {
         tag: 'settled',
@@ -126,7 +126,7 @@ function words(event: TimelineEventData): Words {
         details: [`journal ${event.journal}`],
       };
     case 'sampled':
-      return tellSampled(event);
+      return describeSampleEvent(event);
     case 'confirmed':
       return {
         tag: 'causes',
@@ -134,9 +134,9 @@ function words(event: TimelineEventData): Words {
         details: [`${event.hypothesis} ${causeName(event.cause)} confirmed by the proof (${event.evidence.join(' ')})`],
       };
     case 'proof':
-      return { tag: 'proof', lines: [tellProof(event)] };
+      return { tag: 'proof', lines: [describeVerification(event)] };
     case 'undid':
-      return tellUndo(event);
+      return describeUndo(event);
     case 'concluded':
       return { tag: 'end', lines: [`${event.conclusion}: ${event.why} (${event.evidence.join(' ')})`] };
     case 'reminded':
@@ -179,12 +179,12 @@ const UNEXPLAINED: ReadonlySet<Move> = new Set([
   'reopened',
 ]);
 
-function tellMove({ from, to, why, because }: Extract<TimelineEventData, { type: 'moved' }>): Words {
+function describeTransition({ from, to, why, because }: Extract<TimelineEventData, { type: 'moved' }>): Words {
   const line = `${from} -> ${to}: ${because}`;
   return UNEXPLAINED.has(why) ? { tag: 'phase', lines: [line] } : { tag: 'phase', lines: [], details: [line] };
 }
 
-function tellAct(event: Extract<TimelineEventData, { type: 'acted' }>): Words {
+function describeAction(event: Extract<TimelineEventData, { type: 'acted' }>): Words {
   const exit = event.exit === null ? '' : ` (exit ${event.exit})`;
   const reason = event.reason === '' || event.reason === `exit ${event.exit}` ? [] : [event.reason];
   return {
@@ -194,7 +194,7 @@ function tellAct(event: Extract<TimelineEventData, { type: 'acted' }>): Words {
   };
 }
 
-function tellUndo({ proposal, step, command, outcome, journal }: Extract<TimelineEventData, { type: 'undid' }>): Words {
+function describeUndo({ proposal, step, command, outcome, journal }: Extract<TimelineEventData, { type: 'undid' }>): Words {
   const place = proposal === undefined ? '' : `#${proposal} `;
   return {
     tag: 'undo',
@@ -206,15 +206,15 @@ function tellUndo({ proposal, step, command, outcome, journal }: Extract<Timelin
 /**
  * Formats a verification result. For a healthy one, the reason is enough: `healthy 6 of 6; cause gone (after 11.4 s)`.
  */
-function tellProof({ result, reason, overMs }: Extract<TimelineEventData, { type: 'proof' }>): string {
+function describeVerification({ result, reason, overMs }: Extract<TimelineEventData, { type: 'proof' }>): string {
   return result === 'healthy'
     ? `${reason} (after ${seconds(overMs)})`
     : `${result} after ${seconds(overMs)}: ${reason}`;
 }
 
 /** Formats a sample. Client health is shown with the last sample, and is in the details of the others. */
-function tellSampled({ sample, inRow, needed }: Extract<TimelineEventData, { type: 'sampled' }>): Words {
-  const { lines, details = [] } = tellSample(sample, dots(inRow, needed));
+function describeSampleEvent({ sample, inRow, needed }: Extract<TimelineEventData, { type: 'sampled' }>): Words {
+  const { lines, details = [] } = describeSample(sample, dots(inRow, needed));
   const clients = sample.clients === undefined ? [] : [sample.clients];
   return inRow < needed
     ? { tag: 'proof', lines, details: [...details, ...clients] }
@@ -222,7 +222,7 @@ function tellSampled({ sample, inRow, needed }: Extract<TimelineEventData, { typ
 }
 
 /** Lists a bad sample's violations by name, and puts the full reason in the details. */
-function tellSample({ broken, causeGone, reason }: ProofSample, row: string): Pick<Words, 'lines' | 'details'> {
+function describeSample({ broken, causeGone, reason }: ProofSample, row: string): Pick<Words, 'lines' | 'details'> {
   if (broken.length === 0) return { lines: [`${row} ${reason}`] };
   const cause = causeGone === 'no' ? '; the cause is not gone' : '';
   return { lines: [`${row} broken: ${broken.map(plainName).join(', ')}${cause}`], details: [reason] };
@@ -236,17 +236,17 @@ function plainName(print: string): string {
 }
 
 /** `e2 lab$ labctl inspect tikv-2 -> tikv-2 exited 137, died` */
-export function tellEvidence(evidence: Evidence): string {
+export function formatEvidenceLine(evidence: Evidence): string {
   const { id, call, host, failure, line, seenAt } = evidence;
   return `${id} ${call ? describeCall(call) : host} -> ${failure ?? line}${seenAt ? ` (see ${seenAt})` : ''}`;
 }
 
-function tellProposal({ title, steps, effect, risk, by, signed, ...grounds }: Proposal): Pick<Words, 'lines'> {
+function describeProposal({ title, steps, effect, risk, by, signed, ...grounds }: Proposal): Pick<Words, 'lines'> {
   return {
     lines: [
-      by === undefined ? title : `${title} (by ${tellAuthor({ by, signed })})`,
-      ...tellGrounds(grounds).map(({ name, words }) => `${name}: ${words}`),
-      ...steps.map((step, i) => `step ${i + 1}: ${describeCall(step.call)} (undo: ${tellInverse(step)})`),
+      by === undefined ? title : `${title} (by ${formatAuthor({ by, signed })})`,
+      ...describeJustification(grounds).map(({ name, words }) => `${name}: ${words}`),
+      ...steps.map((step, i) => `step ${i + 1}: ${describeCall(step.call)} (undo: ${describeRollback(step)})`),
       `effect: ${effect}`,
       `risk: ${risk}`,
     ],
@@ -254,11 +254,11 @@ function tellProposal({ title, steps, effect, risk, by, signed, ...grounds }: Pr
 }
 
 /** Returns `ana`, or `ana, unsigned` if the name is unverified. */
-export const tellAuthor = ({ by, signed }: { readonly by?: string; readonly signed?: boolean }): string =>
+export const formatAuthor = ({ by, signed }: { readonly by?: string; readonly signed?: boolean }): string =>
   signed === false ? `${by}, unsigned` : `${by}`;
 
 /** Returns one line for the proposal's test and one for its alternative, omitting those that it does not have. */
-export function tellGrounds({
+export function describeJustification({
   test,
   alternative,
 }: Pick<Proposal, 'test' | 'alternative'>): { readonly name: string; readonly words: string }[] {
@@ -269,7 +269,7 @@ export function tellGrounds({
 }
 
 /** Describes a step's rollback or why it has none, such as `none, restorative: it takes nothing away`. */
-export const tellInverse = ({ inverse }: Step): string =>
+export const describeRollback = ({ inverse }: Step): string =>
   inverse.kind === 'restore' ? inverse.describe : `${inverse.kind}, ${inverse.why}`;
 
 /**
@@ -279,7 +279,7 @@ export const tellInverse = ({ inverse }: Step): string =>
 export const formatPolicyDecision = ({ kind, code, reason }: PolicyDecision): string => `${kind}${code ? ` ${code}` : ''}: ${reason}`;
 
 /** `#2 approve by ana (signed, 1 of 2): go` */
-function tellAnswer({ proposal, answer, by, note, signed, count }: Extract<TimelineEventData, { type: 'decided' }>): string {
+function formatProposalResponse({ proposal, answer, by, note, signed, count }: Extract<TimelineEventData, { type: 'decided' }>): string {
   const how = [
     ...(signed === undefined ? [] : [signed ? 'signed' : 'unsigned']),
     ...(count && count.need > 1 ? [`${count.have} of ${count.need}`] : []),
@@ -294,7 +294,7 @@ export const dots = (filled: number, of: number): string =>
   '●'.repeat(Math.min(filled, of)) + '○'.repeat(Math.max(0, of - filled));
 
 /** `2 turns · 5 queries · 1 act · 0.00 $` */
-export const tellSpent = ({ turns, looks, acts, usd }: Spent): string =>
+export const formatTicketUsage = ({ turns, looks, acts, usd }: Spent): string =>
   `${counted(turns, 'turn')} · ${counted(looks, 'query')} · ${counted(acts, 'act')} · ${usd.toFixed(2)} $`;
 
 /** `1 act`, `5 queries` */

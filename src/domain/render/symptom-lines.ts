@@ -2,7 +2,7 @@ import { between, type Instant } from '../ids.js';
 import { findWorst, sortBySeverity, type Violation } from '../monitor/violation.js';
 import { isClosed } from '../ticket/phases.js';
 import { beganAt, type Ticket } from '../ticket/ticket.js';
-import { tellTime } from './tell-time.js';
+import { formatUtcTime } from './tell-time.js';
 
 /** Maximum number of symptom lines. The rest are only counted. */
 const MAX_LINES = 3;
@@ -19,7 +19,7 @@ function describeAge(observedAt: Instant, now?: Instant): string | null {
   const ageMs = now === undefined ? Number.POSITIVE_INFINITY : between(observedAt, now);
   if (ageMs < CURRENT_FOR_MS) return null;
   if (ageMs < 120_000) return `as of ${Math.floor(ageMs / 1000)} s ago`;
-  return ageMs < 7_200_000 ? `as of ${Math.floor(ageMs / 60_000)} min ago` : `as of ${tellTime(observedAt, now)}`;
+  return ageMs < 7_200_000 ? `as of ${Math.floor(ageMs / 60_000)} min ago` : `as of ${formatUtcTime(observedAt, now)}`;
 }
 
 /** Appends the age of a fact, unless it is current. */
@@ -30,11 +30,11 @@ export function withAge(line: string, observedAt: Instant, now?: Instant): strin
 
 /** Lists a ticket's active symptoms, the worst first, and then those that have recovered. */
 export function listSymptoms(ticket: Ticket, now?: Instant): readonly string[] {
-  const since = `since ${tellTime(beganAt(ticket), now)}`;
+  const since = `since ${formatUtcTime(beganAt(ticket), now)}`;
   const isOpen = !isClosed(ticket.phase);
   const active = sortBySeverity(ticket.violations).map((symptom, index) => {
     const age = isOpen ? describeAge(findReportTime(ticket, symptom), now) : null;
-    const notes = [...(index === 0 ? [`since ${tellTime(symptom.since, now)}`] : []), ...(age === null ? [] : [age])];
+    const notes = [...(index === 0 ? [`since ${formatUtcTime(symptom.since, now)}`] : []), ...(age === null ? [] : [age])];
     return notes.length === 0 ? symptom.message : `${symptom.message} (${notes.join('; ')})`;
   });
   const recovered = isOpen ? listRecovered(ticket, now) : [];
@@ -52,7 +52,7 @@ export function describeCurrentSymptom(ticket: Pick<Ticket, 'phase' | 'symptom' 
 function listRecovered({ violations, cleared }: Ticket, now?: Instant): readonly string[] {
   const latest = new Map(cleared.map((entry) => [entry.violation.fingerprint, entry]));
   for (const { fingerprint } of violations) latest.delete(fingerprint);
-  return [...latest.values()].map(({ violation, at }) => `recovered at ${tellTime(at, now)}: ${violation.message}`);
+  return [...latest.values()].map(({ violation, at }) => `recovered at ${formatUtcTime(at, now)}: ${violation.message}`);
 }
 
 /** Returns the time at which a symptom was reported, which is when its message and the numbers in it were current. */

@@ -21,7 +21,7 @@ function setBy(node: bash.SyntaxNode): readonly string[] {
 }
 
 /** Returns the environment variable that an expansion reveals if it may contain a secret, and otherwise `null`. */
-export function toldBy(node: bash.SyntaxNode, own: ReadonlySet<string>): string | null {
+export function findRevealedVariable(node: bash.SyntaxNode, own: ReadonlySet<string>): string | null {
   const name =
     node.type === 'SimpleExpansion' ? node.text.slice(1) : node.type === 'ParameterExpansion' ? node.parameter : null;
   return name === null || own.has(name) || isPublic(name) ? null : name;

@@ -8,7 +8,7 @@ import { carriedBy, programOf } from './carriers.js';
 import { checkConstruct } from './constructs.js';
 import { checkDialect, type Shell } from './dialect.js';
 import { mayNotEnd, timesOf } from './endless.js';
-import { ownVariables, toldBy } from './environment.js';
+import { ownVariables, findRevealedVariable } from './environment.js';
 import { expand, type Known, MOST_EXPANSIONS } from './expand.js';
 import { folderBehind } from './folder.js';
 import { patternOf, roundsOf } from './rounds.js';
@@ -119,7 +119,7 @@ function withinNode(node: bash.SyntaxNode, place: Place): Place {
 }
 
 function doubt(node: bash.SyntaxNode, { own, times }: Place, out: Flattened): void {
-  const variable = toldBy(node, own);
+  const variable = findRevealedVariable(node, own);
   const why =
     (variable && `${variable} is a variable of the environment, where secrets may stand`) ??
     mayNotEnd(node) ??

@@ -55,7 +55,7 @@ function begunAnew(
   turns: readonly TranscriptTurn[],
   { room, contextTokens }: { readonly room: number; readonly contextTokens: number },
 ): Context {
-  const earlier = turns.length === 0 ? '' : `EARLIER TURNS, left out here: ${turns.map(tellTurn).join(', ')}.\n\n`;
+  const earlier = turns.length === 0 ? '' : `EARLIER TURNS, left out here: ${turns.map(formatTurn).join(', ')}.\n\n`;
   for (const detail of DETAILS) {
     const text = `${earlier}${renderReasonerInput(digest, { detail, seenUpTo: 0 })}`;
     if (bytesOf(text) > (detail === 'cited' ? room : room * SHARE_OF_FIRST)) continue;
@@ -79,7 +79,7 @@ const taken = (id: string): ContentBlockParam => ({
   content: 'Taken. What came of it stands below.',
 });
 
-const tellTurn = ({ turn, ended }: TranscriptTurn): string => `${turn} (${ended})`;
+const formatTurn = ({ turn, ended }: TranscriptTurn): string => `${turn} (${ended})`;
 
 function noteOf(turns: readonly TranscriptTurn[], detail: Detail): string | null {
   const dropped = turns.filter(({ messages }) => messages.length > 0);

@@ -19,7 +19,7 @@ export type Detail = 'excerpts' | 'lines' | 'cited';
 /** Detail levels, from most to least. All of them include the hypotheses in full. */
 export const DETAILS: readonly Detail[] = ['excerpts', 'lines', 'cited'];
 
-export interface Telling {
+export interface RenderOptions {
   readonly detail: Detail;
   /** Highest evidence number whose excerpt the model has already seen. */
   readonly seenUpTo: number;
@@ -29,7 +29,7 @@ export interface Telling {
  * Renders one turn's reasoner input as text. Medic's own text is plain, and output from other machines is marked as
  * untrusted.
  */
-export function renderReasonerInput(digest: ReasonerInput, { detail, seenUpTo }: Telling): string {
+export function renderReasonerInput(digest: ReasonerInput, { detail, seenUpTo }: RenderOptions): string {
   const { left } = digest;
   return [
     `TURN ${digest.turn} of ticket ${digest.ticket}, subject ${digest.subject}, environment ${digest.environment}, ${digest.at}`,
@@ -49,10 +49,10 @@ export function renderReasonerInput(digest: ReasonerInput, { detail, seenUpTo }:
       digest.others.map(({ ticket, target }) => `${ticket} about ${target ?? 'no target'}`),
     ),
     section(REMEMBERED, remembered(digest)),
-    section('HYPOTHESES', digest.board.map(tellHypothesis)),
+    section('HYPOTHESES', digest.board.map(formatHypothesis)),
     section('EVIDENCE', evidenceLines(digest, detail)),
     detail === 'excerpts' ? excerpts(digest.evidence.filter((one) => numberOf(one) > seenUpTo)) : '',
-    section('PROPOSALS SO FAR', digest.proposals.map(tellProposal)),
+    section('PROPOSALS SO FAR', digest.proposals.map(formatProposal)),
     section('NOT CARRIED OUT', digest.refusals),
     section(
       'HINTS',
@@ -87,7 +87,7 @@ function remembered({ memory }: ReasonerInput): string[] {
   ];
 }
 
-function tellHypothesis(hypothesis: Hypothesis): string {
+function formatHypothesis(hypothesis: Hypothesis): string {
   const { id, cause, status, confidence, claim, because } = hypothesis;
   const course = confidence.map(({ value }) => value.toFixed(2)).join(' > ');
   return `${id} ${causeName(cause)} ${status} ${course} | ${claim} | for ${list(hypothesis.for)} against ${list(hypothesis.against)} | ${because}`;
@@ -95,20 +95,20 @@ function tellHypothesis(hypothesis: Hypothesis): string {
 
 const list = (ids: readonly string[]): string => (ids.length === 0 ? '-' : ids.join(' '));
 
-const tellProposal = ({ number, title, cause, ruling, end, note }: ReasonerInput['proposals'][number]): string =>
+const formatProposal = ({ number, title, cause, ruling, end, note }: ReasonerInput['proposals'][number]): string =>
   `#${number} ${title} (${causeName(cause)}): policy decision ${ruling ?? 'none yet'}, ${end ?? 'open'}${note ? `, ${note}` : ''}${end === 'expired' ? '; it may be proposed again' : ''}`;
 
 function evidenceLines(digest: ReasonerInput, detail: Detail): string[] {
   const looks = digest.evidence.filter(({ call }) => call !== null);
-  if (detail !== 'cited') return looks.map(tellEvidence);
+  if (detail !== 'cited') return looks.map(formatEvidence);
   const cited = new Set(digest.board.flatMap((h) => [...h.for, ...h.against]));
   const newest = new Map(looks.map((one) => [one.call ? callBytes(one.call) : one.id, one.id]));
   const kept = looks.filter(({ id }) => cited.has(id) || [...newest.values()].includes(id));
   const dropped = looks.length - kept.length;
-  return [...kept.map(tellEvidence), ...(dropped > 0 ? [`${dropped} older answers to the same questions`] : [])];
+  return [...kept.map(formatEvidence), ...(dropped > 0 ? [`${dropped} older answers to the same questions`] : [])];
 }
 
-function tellEvidence({ id, at, call, line, failure }: Evidence): string {
+function formatEvidence({ id, at, call, line, failure }: Evidence): string {
   const asked = call ? describeCall(call) : 'cluster state';
   return `${id} ${at.slice(11, 19)} ${asked} -> ${untrustedLine(failure ?? line)}`;
 }

@@ -18,7 +18,7 @@ export interface Decision<P> {
 }
 
 /** Minimum difference in confidence needed to distinguish two explanations. */
-export const TELLS_APART = 0.15;
+export const MIN_CONFIDENCE_GAP = 0.15;
 /** Number of times that a plan may fail to run or to be accepted before the ticket is escalated. */
 const PATIENCE = 3;
 
@@ -27,7 +27,7 @@ export function decide<P>({ digest, board, target, playbooks }: Decision<P>): Ne
   const standing = byConfidence(board.filter(({ assessment }) => assessment.status === 'supported'));
   const [leading, rival] = standing;
   if (!leading) return withoutCause({ digest, board, target });
-  if (rival && leading.assessment.confidence - rival.assessment.confidence < TELLS_APART)
+  if (rival && leading.assessment.confidence - rival.assessment.confidence < MIN_CONFIDENCE_GAP)
     return escalate(`${nameOf(leading)} and ${nameOf(rival)} cannot be told apart`);
   const { ending } = leading.suspect;
   const cure = chooseRepairPlan(leading, playbooks);

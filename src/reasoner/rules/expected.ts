@@ -1,7 +1,7 @@
 import type { Violation } from '../../domain/monitor/violation.js';
 import type { Subject, CandidateCause } from '../../subject/protocol.js';
 import type { Board } from './board.js';
-import { TELLS_APART } from './decide.js';
+import { MIN_CONFIDENCE_GAP } from './decide.js';
 import { listCandidateQueries } from './looks.js';
 import { ruleThatMatches } from './matching.js';
 
@@ -46,7 +46,7 @@ export function selectHypothesesToQuery<P>(board: Board<P>, expects: string | un
   const expected = board.filter(({ suspect }) => suspect.cause.class === expects);
   const known = Math.max(0, ...expected.filter(isSupported).map(({ assessment }) => assessment.confidence));
   const isRival = (one: Board<P>[number]) =>
-    !expected.includes(one) && isSupported(one) && known - one.assessment.confidence < TELLS_APART;
+    !expected.includes(one) && isSupported(one) && known - one.assessment.confidence < MIN_CONFIDENCE_GAP;
   if (!first || board.some(isRival)) return board;
   const mayBe = expected.some(({ assessment }) => assessment.status !== 'refuted');
   return mayBe ? board.filter(({ suspect }) => first.includes(suspect)) : board;

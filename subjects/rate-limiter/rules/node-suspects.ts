@@ -10,7 +10,7 @@ import {
 import { LABCTL } from '../../shared/processes/labctl.js';
 import { crashWords } from '../../shared/processes/relapse.js';
 import { statusWords } from '../../shared/processes/status.js';
-import { toldLog, toldStatus } from '../../shared/processes/told.js';
+import { getReportedLog, getReportedStatus } from '../../shared/processes/told.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
 import { nodeNamed, statusOf } from '../picture/look-up.js';
 import type { LimiterState } from '../picture.js';
@@ -58,7 +58,7 @@ function factsOf(facts: LimiterFacts, node: Target): NodeFacts {
   const found = nodeNamed(facts.picture, node);
   return {
     ...{ node, pictureId: facts.pictureId },
-    host: toldStatus(facts, LABCTL, processOf(node).status),
+    host: getReportedStatus(facts, LABCTL, processOf(node).status),
     doesAnswer: found !== null && statusOf(found) !== null,
   };
 }
@@ -69,7 +69,7 @@ function assessLoop(facts: LimiterFacts, node: Target): Assessment {
   const words = `the host shows ${node} ${statusWords(host.value)}`;
   const crash = crashWords(host.value);
   if (crash === null) return refuted(words, { against: [host.id] });
-  const log = toldLog(facts, LABCTL, processOf(node).log);
+  const log = getReportedLog(facts, LABCTL, processOf(node).log);
   const last = log.value?.lines.at(-1)?.slice(0, 200) ?? log.why;
   return supported(0.95, `${words}, ${crash}; its log: ${last}`, { for: [host.id, log.id] });
 }

@@ -2,7 +2,7 @@ import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { EvidenceId, Target } from '../../../src/domain/ids.js';
 import type { Facts } from '../../../src/subject/protocol.js';
 import type { NodeFacts } from '../../shared/processes/assess.js';
-import { toldLog, toldStatus } from '../../shared/processes/told.js';
+import { getReportedLog, getReportedStatus } from '../../shared/processes/told.js';
 import { doesAnswer, nodeNamed } from '../picture/look-up.js';
 import type { RedisState } from '../picture.js';
 import { managerOf, processOf } from '../processes.js';
@@ -15,14 +15,14 @@ export function factsOf(facts: RedisFacts, node: Target): NodeFacts {
   const found = nodeNamed(picture, node);
   return {
     ...{ node, pictureId },
-    host: toldStatus(facts, managerOf(picture), processOf(picture, node).status),
+    host: getReportedStatus(facts, managerOf(picture), processOf(picture, node).status),
     doesAnswer: found !== null && doesAnswer(found),
   };
 }
 
 /** Returns the last lines of a node's log. */
 export const logOf = (facts: RedisFacts, node: Target) =>
-  toldLog(facts, managerOf(facts.picture), processOf(facts.picture, node).log);
+  getReportedLog(facts, managerOf(facts.picture), processOf(facts.picture, node).log);
 
 /**
  * Returns the evidence ID of a server's response, to cite alongside the cluster state that shows the same. Returns

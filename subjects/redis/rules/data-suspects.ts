@@ -92,7 +92,7 @@ interface Sign {
   readonly words: string;
 }
 
-interface Teller {
+interface ServerCandidateOptions {
   readonly cause: CauseName;
   readonly target: Target;
   /** The server that reports the data. If omitted, it is the target itself. */
@@ -103,7 +103,7 @@ interface Teller {
 
 /** Builds a candidate cause that is assessed from a server's own metrics. */
 function ofServer(
-  { cause: name, target, by = target, section }: Teller,
+  { cause: name, target, by = target, section }: ServerCandidateOptions,
   signOf: (server: Server) => Sign,
 ): RedisCandidate {
   const ask = redisCall(by, 'INFO', section);

@@ -88,7 +88,7 @@ export function hostStateIn(output: string): HostState {
   const settings = settingsIn(output);
   return {
     links: unsteadyLinksIn(output),
-    volumes: volumesIn(output).filter(isWorthTelling),
+    volumes: volumesIn(output).filter(isRelevantVolume),
     ...(roundTrips && { roundTrips }),
     ...(waiting && { waiting }),
     ...(settings.length > 0 && { settings }),
@@ -96,5 +96,5 @@ export function hostStateIn(output: string): HostState {
 }
 
 /** Keeps only volumes that hold data or that files could be moved to, because cluster states are stored. */
-const isWorthTelling = ({ data, mount }: Volume): boolean =>
+const isRelevantVolume = ({ data, mount }: Volume): boolean =>
   data.length > 0 || mount === '/' || ASIDE.startsWith(mount);

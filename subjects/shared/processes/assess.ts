@@ -3,14 +3,14 @@ import type { Assessment } from '../../../src/subject/protocol.js';
 import { open, refuted, supported, tooEarly } from '../verdicts/assessment.js';
 import { crashWords } from './relapse.js';
 import { type ProcessStatus, statusWords } from './status.js';
-import type { Told } from './told.js';
+import type { ReportedFact } from './told.js';
 
 /**
  * Facts about a node that is not serving: its process status from the host, and whether it responds to Medic's client.
  */
 export interface NodeFacts {
   readonly node: Target;
-  readonly host: Told<ProcessStatus>;
+  readonly host: ReportedFact<ProcessStatus>;
   readonly doesAnswer: boolean;
   /** Evidence ID of the cluster state that shows this. */
   readonly pictureId: EvidenceId;

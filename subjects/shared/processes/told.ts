@@ -8,7 +8,7 @@ import type { ProcessStatus } from './status.js';
  * A fact from a query, with the evidence to cite. `value` is `null` if the query was not run or its response lacked the
  * fact.
  */
-export interface Told<T> {
+export interface ReportedFact<T> {
   readonly value: T | null;
   readonly id: EvidenceId | null;
   /** Human-readable reason for a missing value. */
@@ -16,8 +16,8 @@ export interface Told<T> {
 }
 
 /** Returns one node's process status as reported by its host. */
-export function toldStatus<P>(facts: Facts<P>, manager: ProcessManager, question: ShellCall): Told<ProcessStatus> {
-  const { value, ...asked } = toldByHost(facts, manager, question);
+export function getReportedStatus<P>(facts: Facts<P>, manager: ProcessManager, question: ShellCall): ReportedFact<ProcessStatus> {
+  const { value, ...asked } = parseHostResponse(facts, manager, question);
   if (value?.kind !== 'status') return { ...asked, value: null };
   const { status } = value;
   if (typeof status === 'string') return { ...asked, value: null, why: `the host gave no answer (${status})` };
@@ -25,12 +25,12 @@ export function toldStatus<P>(facts: Facts<P>, manager: ProcessManager, question
 }
 
 /** Returns the process statuses of all nodes, as reported by the single host that runs them. */
-export function toldStatuses<P>(
+export function getReportedStatuses<P>(
   facts: Facts<P>,
   manager: ProcessManager,
   question: ShellCall,
-): Told<ReadonlyMap<Target, ProcessStatus>> {
-  const { value, ...asked } = toldByHost(facts, manager, question);
+): ReportedFact<ReadonlyMap<Target, ProcessStatus>> {
+  const { value, ...asked } = parseHostResponse(facts, manager, question);
   if (value?.kind !== 'statuses') return { ...asked, value: null };
   const known = [...value.statuses].flatMap(([node, status]) =>
     typeof status === 'string' ? [] : [[node, status] as const],
@@ -39,8 +39,8 @@ export function toldStatuses<P>(
 }
 
 /** Returns the tail of a node's log. */
-export function toldLog<P>(facts: Facts<P>, manager: ProcessManager, question: ShellCall): Told<LogEnd> {
-  const { value, id } = toldByHost(facts, manager, question);
+export function getReportedLog<P>(facts: Facts<P>, manager: ProcessManager, question: ShellCall): ReportedFact<LogEnd> {
+  const { value, id } = parseHostResponse(facts, manager, question);
   return value?.kind === 'log' ? { value: value.end, id, why: '' } : { value: null, id: null, why: 'there is no log' };
 }
 
@@ -48,7 +48,7 @@ export function toldLog<P>(facts: Facts<P>, manager: ProcessManager, question: S
  * Parses a host's response. A status is accepted even after a non-zero exit, because some systemd versions print the
  * properties that they know and exit with 1 for the rest.
  */
-function toldByHost<P>(facts: Facts<P>, manager: ProcessManager, question: ShellCall): Told<ProcessAnswer> {
+function parseHostResponse<P>(facts: Facts<P>, manager: ProcessManager, question: ShellCall): ReportedFact<ProcessAnswer> {
   const answer = facts.answer(question);
   if (!answer) return { value: null, id: null, why: 'the host was not asked yet' };
   const { id, exit, failure } = answer.evidence;

@@ -6,7 +6,7 @@ import { storeReachable, storeUp } from './stores.js';
 /**
  * TiDB's default alert rules in which `instance` is the PD that counted the stores or peers. That PD is itself healthy.
  */
-const TOLD_BY_PD = /^alert:PD_(cluster_\w+|no_store\w*|\w+_peer_region\w*)$/;
+const PD_REPORTED_ALERTS = /^alert:PD_(cluster_\w+|no_store\w*|\w+_peer_region\w*)$/;
 /** The subset of those alerts that indicate lost stores. */
 const OF_LOST_STORES = /tikv_nums$|_peer_region/;
 
@@ -17,7 +17,7 @@ const OF_LOST_STORES = /tikv_nums$|_peer_region/;
  * @returns `null` if the symptom applies to the whole cluster.
  */
 export function aboutOf({ invariant, target }: Violation, picture: TikvState | null): Target | null {
-  if (!TOLD_BY_PD.test(invariant)) return target;
+  if (!PD_REPORTED_ALERTS.test(invariant)) return target;
   if (picture === null || !OF_LOST_STORES.test(invariant)) return null;
   const [lost] = [storeUp, storeReachable].flatMap(({ check }) => check(picture).broken);
   return lost?.target ?? null;

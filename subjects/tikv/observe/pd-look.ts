@@ -12,7 +12,7 @@ import { createRegionTotals } from './region-totals.js';
 import { createSchedulingQuery } from './scheduling.js';
 
 /** Everything fetched from the PD leader for one cluster state. */
-export interface PdTold {
+export interface PdObservation {
   readonly listed: Reading<PdMembers>;
   readonly stores: Reading<PdStores>;
   readonly regions: Regions;
@@ -42,7 +42,7 @@ export function createPdQuery({ reader, everyMs, gently, doors }: PdQueryOptions
     readPd(reader, { path: '/pd/api/v1/members', schema: membersSchema, signal });
   const stores = (signal?: AbortSignal) => readPd(reader, { path: '/pd/api/v1/stores', schema: storesSchema, signal });
 
-  async function lookAtOnce(tier: Tier, signal?: AbortSignal): Promise<PdTold> {
+  async function lookAtOnce(tier: Tier, signal?: AbortSignal): Promise<PdObservation> {
     const [listed, stored, regions, scheduling, all] = await Promise.all([
       members(signal),
       stores(signal),
@@ -53,7 +53,7 @@ export function createPdQuery({ reader, everyMs, gently, doors }: PdQueryOptions
     return { listed, stores: stored, regions, scheduling, held: all && mapReading(all, (list) => ({ list })) };
   }
 
-  async function lookGently(tier: Tier, signal?: AbortSignal): Promise<PdTold> {
+  async function lookGently(tier: Tier, signal?: AbortSignal): Promise<PdObservation> {
     const listed = await members(signal);
     if (!listed.known) return unreadable(listed);
     const leader = listed.value.leader ?? null;
@@ -76,7 +76,7 @@ function asFarAsKnown(scheduling: Scheduling, version: string | null): Schedulin
   return { ...scheduling, paused: gap(`${NOT_AVAILABLE}PD ${version} does not tell what is paused`, { at, source }) };
 }
 
-function unreadable(listed: Gap): PdTold {
+function unreadable(listed: Gap): PdObservation {
   return {
     listed,
     stores: listed,

@@ -3,7 +3,7 @@ import type { EvidenceId, Target } from '../../../src/domain/ids.js';
 import type { Facts } from '../../../src/subject/protocol.js';
 import type { LogEnd } from '../../shared/processes/manager.js';
 import type { ProcessStatus } from '../../shared/processes/status.js';
-import { type Told, toldLog, toldStatus, toldStatuses } from '../../shared/processes/told.js';
+import { type ReportedFact, getReportedLog, getReportedStatus, getReportedStatuses } from '../../shared/processes/told.js';
 import { reachFromWords } from '../picture/words.js';
 import type { Reach, TikvState } from '../picture.js';
 import { managerOf, processOf } from '../processes.js';
@@ -12,19 +12,19 @@ import { buildStatusPortQuery } from '../services.js';
 type TikvFacts = Facts<TikvState>;
 
 /** Returns one node's process status as reported by its host. */
-export const toldByHost = (facts: TikvFacts, node: Target): Told<ProcessStatus> =>
-  toldStatus(facts, managerOf(facts.picture), processOf(facts.picture, node).status);
+export const getHostReport = (facts: TikvFacts, node: Target): ReportedFact<ProcessStatus> =>
+  getReportedStatus(facts, managerOf(facts.picture), processOf(facts.picture, node).status);
 
 /** Returns the process statuses of all nodes, as reported by the single host that runs them. */
-export const toldByOneHost = (facts: TikvFacts, question: ShellCall): Told<ReadonlyMap<Target, ProcessStatus>> =>
-  toldStatuses(facts, managerOf(facts.picture), question);
+export const getSingleHostReport = (facts: TikvFacts, question: ShellCall): ReportedFact<ReadonlyMap<Target, ProcessStatus>> =>
+  getReportedStatuses(facts, managerOf(facts.picture), question);
 
 /** Returns the tail of a node's log. */
-export const logOf = (facts: TikvFacts, node: Target): Told<LogEnd> =>
-  toldLog(facts, managerOf(facts.picture), processOf(facts.picture, node).log);
+export const logOf = (facts: TikvFacts, node: Target): ReportedFact<LogEnd> =>
+  getReportedLog(facts, managerOf(facts.picture), processOf(facts.picture, node).log);
 
 /** How the status port met the look. */
-export function toldByPort(facts: TikvFacts, node: Target): Told<Reach> {
+export function getStatusPortReport(facts: TikvFacts, node: Target): ReportedFact<Reach> {
   const answer = facts.answer(buildStatusPortQuery(node));
   if (!answer) return { value: null, id: null, why: 'the status port was not asked yet' };
   const { id, exit, durationMs, failure } = answer.evidence;
@@ -34,7 +34,7 @@ export function toldByPort(facts: TikvFacts, node: Target): Told<Reach> {
 }
 
 /** Does the log end without a word of farewell? Only as an aside: a log is what the process chose to write. */
-export function toldByLog(facts: TikvFacts, node: Target): Told<'ends abruptly' | 'says farewell'> {
+export function classifyLogEnding(facts: TikvFacts, node: Target): ReportedFact<'ends abruptly' | 'says farewell'> {
   const { value, id } = logOf(facts, node);
   if (!value || value.lines.length === 0) return { value: null, id: null, why: 'there is no log' };
   const bidsFarewell = value.lines.some((line) =>

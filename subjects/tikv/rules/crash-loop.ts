@@ -2,18 +2,18 @@ import type { Target } from '../../../src/domain/ids.js';
 import type { Assessment, Facts, CandidateCause } from '../../../src/subject/protocol.js';
 import { crashWords } from '../../shared/processes/relapse.js';
 import { statusWords } from '../../shared/processes/status.js';
-import type { Told } from '../../shared/processes/told.js';
+import type { ReportedFact } from '../../shared/processes/told.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
 import { settingsOf, settingWords } from '../picture/settings.js';
 import type { TikvState } from '../picture.js';
 import { processOf } from '../processes.js';
-import { logOf, toldByHost } from './answers.js';
+import { logOf, getHostReport } from './answers.js';
 import { putBack } from './cures.js';
 
 type TikvFacts = Facts<TikvState>;
 
 /** The last line of its log that is an error, with what it says. */
-export function lastWords(facts: TikvFacts, node: Target): Told<string> {
+export function lastWords(facts: TikvFacts, node: Target): ReportedFact<string> {
   const log = logOf(facts, node);
   if (!log.value) return { ...log, value: null };
   const line = log.value.lines.findLast((text) => /\[(FATAL|ERROR)\]/.test(text));
@@ -42,7 +42,7 @@ export function crashLoop(node: Target, picture: TikvState): CandidateCause<Tikv
 }
 
 function assessLoop(facts: TikvFacts, node: Target): Assessment {
-  const host = toldByHost(facts, node);
+  const host = getHostReport(facts, node);
   if (!host.value) return open(0.2, host.why);
   const words = `the host shows ${node} ${statusWords(host.value)}`;
   const starts = host.value.starts ?? 1 + (logOf(facts, node).value?.restarts ?? 0);

@@ -4,7 +4,7 @@ import { refuted } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
 import { reachOf } from '../picture/look-up.js';
 import type { TikvState } from '../picture.js';
-import { toldByPort } from './answers.js';
+import { getStatusPortReport } from './answers.js';
 
 /** A rule that says, where a host would have decided and cannot be asked, what the port alone decides or who has to look. */
 export const fromOutside = (rule: DiagnosisRule<TikvState>): DiagnosisRule<TikvState> => ({
@@ -29,7 +29,7 @@ const withoutHost = (suspect: CandidateCause<TikvState>): CandidateCause<TikvSta
     const assessed = suspect.assess(facts);
     if (assessed.status !== 'open' || !assessed.because.includes(NOT_AVAILABLE)) return assessed;
     const { class: name, target } = suspect.cause;
-    const port = toldByPort(facts, target);
+    const port = getStatusPortReport(facts, target);
     // A port that was never open to us may be bound to loopback: that it refuses us then says nothing.
     const isOpenToUs = reachOf(facts.picture, target).known;
     if (port.value?.kind === 'refused' && isOpenToUs && LISTENS.some((one) => one === name))

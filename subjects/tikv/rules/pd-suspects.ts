@@ -14,7 +14,7 @@ import { youthOfLeader } from '../picture/pd-opinion.js';
 import type { TikvState } from '../picture.js';
 import { processOf } from '../processes.js';
 import { buildEtcdHealthQuery, buildPdMembersQuery } from '../services.js';
-import { citationOf, toldByHost } from './answers.js';
+import { citationOf, getHostReport } from './answers.js';
 import { crashLoop } from './crash-loop.js';
 import { resume, startMember } from './cures.js';
 
@@ -101,7 +101,7 @@ export function memberStopped(member: Target, picture: TikvState): TikvCandidate
 function factsOf(facts: TikvFacts, member: Target): NodeFacts {
   const seen = pdNamed(facts.picture, member);
   return {
-    ...{ node: member, host: toldByHost(facts, member), pictureId: facts.pictureId },
+    ...{ node: member, host: getHostReport(facts, member), pictureId: facts.pictureId },
     doesAnswer: seen?.reach.known === true && doesAnswer(seen.reach.value),
   };
 }

@@ -8,7 +8,7 @@ import { membersInQuorum, memberWords, pdMajority } from '../picture/pd-quorum.j
 import type { TikvState } from '../picture.js';
 import { processOf } from '../processes.js';
 import { buildEtcdHealthQuery } from '../services.js';
-import { toldByHost } from './answers.js';
+import { getHostReport } from './answers.js';
 import { lastWords } from './crash-loop.js';
 import { bringBack } from './cures.js';
 import { memberStopped } from './pd-suspects.js';
@@ -47,7 +47,7 @@ function assessQuorum(facts: Facts<TikvState>, members: readonly Target[]): Asse
   const seen = facts.picture.vitals.pd.map(memberWords).join(', ');
   if (inQuorum >= need)
     return refuted(`${inQuorum} of ${voters.length} members see a quorum`, { against: [facts.pictureId] });
-  const hosts = members.map((member) => ({ member, host: toldByHost(facts, member) }));
+  const hosts = members.map((member) => ({ member, host: getHostReport(facts, member) }));
   const gone = hosts.filter(({ host }) => host.value && host.value.state !== 'running');
   const grounds = { for: [facts.pictureId, ...gone.map(({ host }) => host.id)] };
   const words = gone.map(({ member, host }) => goneWords(facts, member, host.value)).join(', ');

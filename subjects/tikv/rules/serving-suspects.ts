@@ -14,7 +14,7 @@ import type { TikvState } from '../picture.js';
 import { processOf } from '../processes.js';
 import { PROFILES } from '../profiles.js';
 import { buildStoreQuery, buildStatusPortQuery, idInPd } from '../services.js';
-import { citationOf, toldByHost, toldByPort } from './answers.js';
+import { citationOf, getHostReport, getStatusPortReport } from './answers.js';
 import { moveAside, takeBack } from './cures.js';
 import { isYoung, youthOf } from './youth.js';
 
@@ -32,8 +32,8 @@ export function grpcPaused(store: Target, picture: TikvState): TikvCandidate {
 }
 
 function assessPaused(facts: TikvFacts, store: Target): Assessment {
-  const host = toldByHost(facts, store);
-  const port = toldByPort(facts, store);
+  const host = getHostReport(facts, store);
+  const port = getStatusPortReport(facts, store);
   const door = storeNamed(facts.picture, store)?.clientPort;
   if (!host.value || !port.value || !door)
     return open(0.2, host.why || port.why || `${store} is not in the cluster state`);

@@ -17,7 +17,7 @@ import { reachWords } from '../picture/words.js';
 import type { Reach, ScoreRise, TikvState } from '../picture.js';
 import { processOf } from '../processes.js';
 import { buildStoreQuery, buildStatusPortQuery } from '../services.js';
-import { toldByHost, toldByPort } from './answers.js';
+import { getHostReport, getStatusPortReport } from './answers.js';
 
 type TikvFacts = Facts<TikvState>;
 type TikvCandidate = CandidateCause<TikvState>;
@@ -59,11 +59,11 @@ interface Sight {
 
 /** Only a process that runs can be slow, and only one who watched knows which scores rose. */
 function assessRunning(facts: TikvFacts, store: Target, assess: (sight: Sight) => Assessment): Assessment {
-  const host = toldByHost(facts, store);
+  const host = getHostReport(facts, store);
   if (!host.value) return open(0.2, host.why);
   if (host.value.state !== 'running')
     return refuted(`the host shows ${store} ${host.value.state}: nothing that runs slowly`, { against: [host.id] });
-  const port = toldByPort(facts, store);
+  const port = getStatusPortReport(facts, store);
   if (!port.value) return open(0.2, port.why);
   const slow = slowRiseOf(facts.picture, store);
   const network = networkTroubleOf(facts.picture, store);

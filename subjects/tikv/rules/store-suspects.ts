@@ -3,7 +3,7 @@ import { isUnavailable } from '../../../src/domain/monitor/reading.js';
 import type { Assessment, Facts, CandidateCause } from '../../../src/subject/protocol.js';
 import { crashWords } from '../../shared/processes/relapse.js';
 import { type ProcessStatus, statusWords } from '../../shared/processes/status.js';
-import type { Told } from '../../shared/processes/told.js';
+import type { ReportedFact } from '../../shared/processes/told.js';
 import { ageWords } from '../../shared/verdicts/age.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
@@ -16,7 +16,7 @@ import { reachWords } from '../picture/words.js';
 import type { Store, TikvState } from '../picture.js';
 import { processOf } from '../processes.js';
 import { buildStoreQuery, buildStatusPortQuery } from '../services.js';
-import { citationOf, toldByHost, toldByLog, toldByPort } from './answers.js';
+import { citationOf, getHostReport, classifyLogEnding, getStatusPortReport } from './answers.js';
 import { crashLoop } from './crash-loop.js';
 import { resume } from './cures.js';
 import { withHostWords } from './host-words.js';
@@ -75,7 +75,7 @@ function processDead(store: Target, picture: TikvState): TikvCandidate {
 }
 
 function assessDead(facts: TikvFacts, store: Target): Assessment {
-  const host = toldByHost(facts, store);
+  const host = getHostReport(facts, store);
   if (!host.value) return open(0.4, host.why);
   if (host.value.state !== 'exited') return refuted(hostSays(store, host.value), { against: [host.id] });
   if (host.value.stoppedByRequest) return refuted(`${store} was stopped by request`, { against: [host.id] });
@@ -83,10 +83,10 @@ function assessDead(facts: TikvFacts, store: Target): Assessment {
   if (crash !== null) return refuted(`no start helps: ${crash}`, { against: [host.id] });
   if (host.value.startsAgain)
     return tooEarly(0.6, `${hostSays(store, host.value)}, and is about to start it again`, { for: [host.id] });
-  const port = toldByPort(facts, store);
+  const port = getStatusPortReport(facts, store);
   if (port.value && doesAnswer(port.value))
     return open(0.4, `the host says that ${store} ended, yet its port answers`, { for: [host.id], against: [port.id] });
-  const log = toldByLog(facts, store);
+  const log = classifyLogEnding(facts, store);
   const aside = log.value === 'ends abruptly' ? ', its log ends abruptly' : '';
   const reach = port.value ? `, its port: ${reachWords(port.value)}` : '';
   return supported(port.value ? 0.95 : 0.85, `${hostSays(store, host.value)}${reach}${aside}`, {
@@ -100,7 +100,7 @@ function stoppedByRequest(store: Target, picture: TikvState): TikvCandidate {
     claim: `somebody stopped ${store} on purpose`,
     looks: [processOf(picture, store).status],
     assess: (facts) => {
-      const host = toldByHost(facts, store);
+      const host = getHostReport(facts, store);
       if (!host.value) return open(0.2, host.why);
       const words = hostSays(store, host.value);
       const isStopped = host.value.state === 'exited' && host.value.stoppedByRequest;
@@ -128,12 +128,12 @@ function processFrozen(store: Target, picture: TikvState): TikvCandidate {
 const PATIENCE = 4;
 
 function assessFrozen(facts: TikvFacts, store: Target): Assessment {
-  const host = toldByHost(facts, store);
+  const host = getHostReport(facts, store);
   if (!host.value) return open(0.3, host.why);
   const words = hostSays(store, host.value);
   if (host.value.state === 'exited')
     return refuted(`${words}: there is no process to be frozen`, { against: [host.id] });
-  const port = toldByPort(facts, store);
+  const port = getStatusPortReport(facts, store);
   if (!port.value) return open(0.3, port.why, { for: [host.id] });
   const both = [host.id, port.id];
   const reach = `its port: ${reachWords(port.value)}`;
@@ -166,11 +166,11 @@ function linkLoss(store: Target, picture: TikvState): TikvCandidate {
 }
 
 function assessLink(facts: TikvFacts, store: Target): Assessment {
-  const host = toldByHost(facts, store);
+  const host = getHostReport(facts, store);
   if (!host.value) return open(0.3, host.why);
   const words = hostSays(store, host.value);
   if (host.value.state !== 'running') return refuted(`${words}: the links are not to blame`, { against: [host.id] });
-  const port = toldByPort(facts, store);
+  const port = getStatusPortReport(facts, store);
   if (!port.value) return open(0.3, port.why);
   const opinion = opinionOn(facts.picture, store);
   if (opinion.kind === 'unknown') return open(0.3, opinion.why);
@@ -190,7 +190,7 @@ function assessLink(facts: TikvFacts, store: Target): Assessment {
 }
 
 /** PD hears of it. Peers that find it slow may mean a cut that PD does not know of yet, or no cut at all. */
-function assessHeard(facts: TikvFacts, store: Target, port: Told<unknown>): Assessment {
+function assessHeard(facts: TikvFacts, store: Target, port: ReportedFact<unknown>): Assessment {
   const { picture } = facts;
   const trouble = networkTroubleOf(picture, store);
   const grounds = { against: [facts.pictureId, port.id, getPdStoreEvidenceId(facts, store)] };

@@ -1,13 +1,13 @@
 import type { Assessment, Facts, CandidateCause } from '../../../src/subject/protocol.js';
 import { type ProcessStatus, statusWords } from '../../shared/processes/status.js';
-import type { Told } from '../../shared/processes/told.js';
+import type { ReportedFact } from '../../shared/processes/told.js';
 import { open, refuted } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
 import { isFreshlyUp, pdOpinionOf } from '../picture/pd-opinion.js';
 import type { TikvState } from '../picture.js';
 import { managerOf } from '../processes.js';
 import { buildStoresQuery } from '../services.js';
-import { citationOf, toldByOneHost } from './answers.js';
+import { citationOf, getSingleHostReport } from './answers.js';
 
 type TikvFacts = Facts<TikvState>;
 
@@ -38,7 +38,7 @@ function buildSingleHostQuery(picture: TikvState) {
 
 function assessProcesses(facts: TikvFacts, wrong: ProcessStatus['state']): Assessment {
   const host = buildSingleHostQuery(facts.picture);
-  const hosts = host ? toldByOneHost(facts, host) : getStatusesFromState(facts);
+  const hosts = host ? getSingleHostReport(facts, host) : getStatusesFromState(facts);
   if (!hosts.value) return byHeartbeats(facts) ?? open(0.2, hosts.why);
   const hit = [...hosts.value].filter(([, { state }]) => state === wrong);
   if (hit.length === 0)
@@ -49,7 +49,7 @@ function assessProcesses(facts: TikvFacts, wrong: ProcessStatus['state']): Asses
 }
 
 /** For the picture each host was asked about its nodes. */
-function getStatusesFromState({ picture, pictureId: id }: TikvFacts): Told<ReadonlyMap<string, ProcessStatus>> {
+function getStatusesFromState({ picture, pictureId: id }: TikvFacts): ReportedFact<ReadonlyMap<string, ProcessStatus>> {
   const nodes = [...picture.vitals.pd, ...picture.vitals.stores];
   const hidden = nodes.map(({ witness }) => witness).find(({ known }) => !known);
   if (hidden && !hidden.known) return { value: null, id, why: hidden.reason };

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { tellChildEvent } from '../../../app/cli/child-events.js';
+import { describeChildEvent } from '../../../app/cli/child-events.js';
 import { checkDemo } from '../../../app/cli/demo-checks.js';
 import { sayEnd, sayHeading } from '../../../app/cli/demo-lines.js';
 import { type DemoFacts, isWin, summarise, summariseQuiet } from '../../../app/cli/demo-summary.js';
@@ -164,9 +164,9 @@ describe('the lines of a demo', () => {
 
   it('say which process died, how, and when it was back', () => {
     const event = { name: 'worker', code: null, signal: 'SIGKILL', afterMs: 12_100 } as const;
-    expect(tellChildEvent({ ...event, what: 'died' })).toBe('worker died (SIGKILL) after 12.1 s; starting it again');
-    expect(tellChildEvent({ ...event, what: 'restarted' })).toBe('worker is back, 12.1 s after its death');
-    expect(tellChildEvent({ ...event, what: 'gave-up', signal: null, code: 1 })).toBe(
+    expect(describeChildEvent({ ...event, what: 'died' })).toBe('worker died (SIGKILL) after 12.1 s; starting it again');
+    expect(describeChildEvent({ ...event, what: 'restarted' })).toBe('worker is back, 12.1 s after its death');
+    expect(describeChildEvent({ ...event, what: 'gave-up', signal: null, code: 1 })).toBe(
       'worker keeps dying (exit 1) and is left alone; see its log',
     );
   });

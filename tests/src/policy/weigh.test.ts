@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import type { Answer, Approval } from '../../../src/domain/approval/approval.js';
-import { canBeMet, tellNeed } from '../../../src/domain/approval/approval.js';
+import { canBeMet, describeRequiredApprovers } from '../../../src/domain/approval/approval.js';
 import type { Inverse } from '../../../src/domain/approval/proposal.js';
 import { instant, proposalId } from '../../../src/domain/ids.js';
 import { type Authority, type Matter, NOBODY, needOf } from '../../../src/policy/authority.js';
@@ -197,7 +197,7 @@ describe('who has to approve', () => {
   it('is told in words, and whether it can be at all', () => {
     const told = (part: Partial<Matter>, authority = TEAM) => {
       const need = needOf(authority, matter(part));
-      return [tellNeed(need), canBeMet(need)];
+      return [describeRequiredApprovers(need), canBeMet(need)];
     };
     expect(told({})).toEqual(['one person of ana, eva, ben', true]);
     expect(told({ steps: [step('irreversible')] })).toEqual(['two people of eva, ben', true]);

@@ -6,7 +6,7 @@ import type { ToolsConfig } from '../../../src/config/tools.js';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import { type Call, parseQuery } from '../../../src/domain/diagnosis/query.js';
 import { evidenceId, ticketId } from '../../../src/domain/ids.js';
-import { tellEvidence } from '../../../src/domain/render/story.js';
+import { formatEvidenceLine } from '../../../src/domain/render/story.js';
 import { createOverlayStore } from '../../../src/evidence/overlay-store.js';
 import { withTools } from '../../../src/tools/equip.js';
 import { openTools } from '../../../src/tools/open.js';
@@ -30,7 +30,7 @@ export function askingBy(tools: ToolsConfig) {
     room,
     ask,
     /** The line of a ticket. */
-    tell: async (query: string): Promise<string> => tellEvidence(await ask(parseQuery(query)!)),
+    tell: async (query: string): Promise<string> => formatEvidenceLine(await ask(parseQuery(query)!)),
     async reply(call: Call): Promise<Reply> {
       const { exit, sha256, failure } = await ask(call);
       return { call, exit, body: await evidence.get(sha256), failure };

@@ -20,12 +20,12 @@ interface Container {
 }
 
 /** Parsed status output, which has a `ps` line for each process followed by the engine's container data. */
-export interface Told {
+export interface ContainerListing {
   readonly containers: readonly Container[];
   readonly letters: ReadonlyMap<number, string>;
 }
 
-export const containersIn = (output: string): Told => ({
+export const containersIn = (output: string): ContainerListing => ({
   containers: output.split('\n').flatMap((line) => containerIn(line) ?? []),
   letters: lettersIn(output),
 });
@@ -48,7 +48,7 @@ function timeIn(text: string): Instant | null {
 }
 
 /** Returns a container's process status, or a string that explains why it is unknown. */
-export function statusOfContainer({ containers, letters }: Told, name: string): ProcessStatus | string {
+export function statusOfContainer({ containers, letters }: ContainerListing, name: string): ProcessStatus | string {
   const container = containers.find((one) => one.name === name);
   if (!container) return `there is no container ${name}`;
   const { Status, Pid, ExitCode } = container.state;

@@ -12,7 +12,7 @@ import {
   noteNews,
   noteWorld,
   type Progress,
-  TELL_AFTER,
+  WARN_AFTER_TURNS,
   warningOf,
   whyStuck,
 } from '../../../../src/domain/diagnosis/progress.js';
@@ -131,7 +131,7 @@ describe('a ticket that goes round in circles', () => {
   const idleFor = (count: number) => turns(...Array.from({ length: count + 1 }, () => [said(shell('labctl ps'))]));
 
   it('is told so once, with what it repeats', () => {
-    const [two, three, four] = [idleFor(TELL_AFTER - 1), idleFor(TELL_AFTER), idleFor(TELL_AFTER + 1)];
+    const [two, three, four] = [idleFor(WARN_AFTER_TURNS - 1), idleFor(WARN_AFTER_TURNS), idleFor(WARN_AFTER_TURNS + 1)];
     expect(warningOf(two, three)).toBe(
       '3 turns in a row brought nothing new: the same queries with the same answers: lab$ labctl ps. Ask or propose something else, or hand over: after 6 a person takes over',
     );

@@ -1,18 +1,18 @@
 import { describe, expect, it } from '@jest/globals';
 import { evidenceId, hypothesisId, ticketId } from '../../../../src/domain/ids.js';
 import { boardLines, boardOfTurn, confidenceHistory } from '../../../../src/domain/render/board-lines.js';
-import { counted, dots, sinceStart, tell } from '../../../../src/domain/render/story.js';
+import { counted, dots, sinceStart, renderTimelineEvent } from '../../../../src/domain/render/story.js';
 import { MOVES, type Move } from '../../../../src/domain/ticket/phases.js';
 import type { TimelineEventData, TimelineEvent } from '../../../../src/domain/ticket/trail.js';
 import { BOARDS, PROPOSAL, STORY } from '../../../support/killed-store.js';
 
-const told = (happening: TimelineEventData) => tell({ seq: 1, at: '2026-01-02T03:04:05.000Z', ...happening });
+const told = (happening: TimelineEventData) => renderTimelineEvent({ seq: 1, at: '2026-01-02T03:04:05.000Z', ...happening });
 const moved = (why: Move) =>
   told({ type: 'moved', from: 'investigating', to: MOVES[why].to, why, because: 'so it is' });
 
 describe('the story of a ticket', () => {
   it('says of a normal repair what a person has to follow, and no more', () => {
-    const lines = STORY.flatMap((event) => tell(event).lines.map((line) => `${tell(event).tag}: ${line}`));
+    const lines = STORY.flatMap((event) => renderTimelineEvent(event).lines.map((line) => `${renderTimelineEvent(event).tag}: ${line}`));
     expect(lines.filter((line) => !line.startsWith('proof: ●') && !line.startsWith('clear'))).toEqual([
       'ticket: tikv/7 filed: tikv-0 does not answer on its status port (connection refused)',
       'state: e1 3 of 4 stores Up, PD ok',
@@ -39,7 +39,7 @@ describe('the story of a ticket', () => {
   });
 
   it('keeps for the whole record what it leaves out live', () => {
-    const details = STORY.flatMap((event) => tell(event).details);
+    const details = STORY.flatMap((event) => renderTimelineEvent(event).details);
     for (const detail of [
       'tikv-0: exited 137, died',
       'why: to tell apart',
