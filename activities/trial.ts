@@ -6,8 +6,8 @@ import type { SubjectContext } from './room.js';
 
 /** Dry-run timeout. Must be shorter than the timeout of the policy activity. */
 const TRIAL_MS = 40_000;
-const MOST_BYTES = 64 * 1024;
-const MOST_LINES = 40;
+const MAX_OUTPUT_BYTES = 64 * 1024;
+const MAX_LINES = 40;
 const LONGEST_LINE = 200;
 
 /**
@@ -27,7 +27,7 @@ export async function withTrial(
   if (tried?.kind !== 'shell' || !host || ruled.ruling.kind === 'forbidden') return ruled;
   const { outcome, output } = await collect(
     host,
-    { command: tried.command, timeoutMs: TRIAL_MS, maxBytes: MOST_BYTES },
+    { command: tried.command, timeoutMs: TRIAL_MS, maxBytes: MAX_OUTPUT_BYTES },
     signal,
   );
   const lines = parseDryRunOutput(fitToShow(output, { known: secrets }));
@@ -47,6 +47,6 @@ function parseDryRunOutput(output: string): readonly string[] {
     .map((line) => line.replace(/ \*{3,}$/, '').replace(/ => \{.*$/, ''))
     .filter((line) => line.trim() !== '' && !/^(Using |PLAY RECAP|\S+\s+: ok=)/.test(line))
     .map((line) => (line.length > LONGEST_LINE ? `${line.slice(0, LONGEST_LINE - 1)}…` : line));
-  if (lines.length <= MOST_LINES) return lines;
-  return [...lines.slice(0, MOST_LINES), `… and ${lines.length - MOST_LINES} more lines`];
+  if (lines.length <= MAX_LINES) return lines;
+  return [...lines.slice(0, MAX_LINES), `… and ${lines.length - MAX_LINES} more lines`];
 }

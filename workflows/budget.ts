@@ -26,7 +26,7 @@ const settle = defineUpdate<void, [Settlement]>(MESSAGES.settle);
 const ledgerQuery = defineQuery<Ledger>(QUERIES.ledger);
 
 /** Notices that wait to be told; with more, the oldest are dropped, as carried state is bounded. */
-const MOST_UNTOLD = 16;
+const MAX_PENDING_NOTICES = 16;
 const RETELL_MS = 60_000;
 
 const now = (): Instant => instant(Date.now());
@@ -41,7 +41,7 @@ export async function budget(input: BudgetInput): Promise<void> {
   let untold = input.carried?.untold ?? [];
   const apply = (changed: Changed) => {
     ledger = changed.ledger;
-    untold = [...untold, ...changed.notices].slice(-MOST_UNTOLD);
+    untold = [...untold, ...changed.notices].slice(-MAX_PENDING_NOTICES);
     setCurrentDetails(describeBudget(ledger, now()));
   };
 

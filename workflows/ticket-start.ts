@@ -16,10 +16,10 @@ export const ATTRIBUTES = {
 };
 
 /** The server refuses longer ones, and the workflow with them. */
-const MOST_CHARACTERS = 200;
+const MAX_KEYWORD_CHARS = 200;
 
 /** A search attribute. Unlike payloads it passes nothing on its way that would free it of secrets. */
-export const keyword = (text: string): string => oneLine(fitToShow(text), MOST_CHARACTERS);
+export const keyword = (text: string): string => oneLine(fitToShow(text), MAX_KEYWORD_CHARS);
 
 /** What the Temporal UI and lists show of a ticket before its first line of code has run. */
 export function ticketStart({ filing, admission }: Pick<TicketInput, 'filing' | 'admission'>) {

@@ -46,7 +46,7 @@ export interface Answer {
   readonly usd: number;
 }
 
-const MOST_TURNS = 6;
+const MAX_TURNS = 6;
 /** Extra turns reported to the reasoner, because the rules reserve some for finishing a ticket. */
 const KEPT_TURNS = 3;
 const LEFT = { looks: 48, acts: 0, tokens: 200_000, usd: 1, wallMs: 300_000 };
@@ -61,7 +61,7 @@ export async function answerQuestion(inquiry: Inquiry, question: Question): Prom
   for (let turn = 1; ; turn++) {
     const thought = await think(asked, turn);
     const goesOn = thought.nextStep.kind === 'look' || thought.nextStep.kind === 'wait';
-    if (turn === MOST_TURNS || !goesOn || isCleared(asked))
+    if (turn === MAX_TURNS || !goesOn || isCleared(asked))
       return { ...asked, end: thought.nextStep, reasoner: thought.reasoner };
     await goOn(asked, thought.nextStep);
   }
@@ -158,7 +158,7 @@ function buildReasonerInput(
       { by: question.by, text: `${question.text} ${QUESTION_ONLY_NOTE}`, at },
       ...(quorum ? [{ by: 'the quorum check', text: describeDisruption(quorum), at }] : []),
     ],
-    left: { ...LEFT, turns: MOST_TURNS - turn + KEPT_TURNS },
+    left: { ...LEFT, turns: MAX_TURNS - turn + KEPT_TURNS },
     ...{ agent: 'on-call-triage', transcript },
   };
 }

@@ -1,4 +1,4 @@
-import { MOST_USD } from '../../src/domain/budget/ceilings.js';
+import { MAX_USD } from '../../src/domain/budget/ceilings.js';
 import { reserve, settle } from '../../src/domain/budget/ledger.js';
 import { EMPTY_LEDGER, type Ledger } from '../../src/domain/budget/ledger-state.js';
 import type { BudgetPort } from '../../src/domain/budget/reservation.js';
@@ -38,7 +38,7 @@ export async function budgetFromJournal(journal: SpendingJournal, now: Instant):
 }
 
 /** Journal entries were already granted, so they are replayed regardless of the current ceilings. */
-const NO_CEILINGS = { monthUsd: MOST_USD, agents: {}, ticketUsd: MOST_USD, warnAt: 1 };
+const NO_CEILINGS = { monthUsd: MAX_USD, agents: {}, ticketUsd: MAX_USD, warnAt: 1 };
 
 function applySpending(ledger: Ledger, spending: Spending): Ledger {
   const { ledger: next } =

@@ -112,13 +112,13 @@ async function asTicket(
   return { ticket, report, ...(explained !== undefined && { explained }) };
 }
 
-const MOST_NAMES = 4;
+const MAX_NAMES = 4;
 
 /** `3 files: a.xml, b.xml, c.xml` */
 export const titleOf = (material: readonly Material[]): string =>
   `${counted(material.length, 'file')}: ${few(
     material.map(({ name }) => name),
-    MOST_NAMES,
+    MAX_NAMES,
   ).join(', ')}`;
 
 function printAnswer(name: string, { ticket, report, explained }: Answer, screen: Screen): void {

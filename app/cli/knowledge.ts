@@ -42,14 +42,14 @@ export async function openKnowledge({ home, config }: KnowledgeOptions): Promise
   return { folder, knowledge: createKnowledge(async () => folder) };
 }
 
-const MOST_FOUND = 20;
+const MAX_RESULTS = 20;
 
 /** `medic knowledge search WORDS` */
 export async function searchKnowledge(words: string, options: KnowledgeOptions, screen: Screen): Promise<number> {
   const { folder, knowledge } = await openKnowledge(options);
   const { search } = await knowledge.read();
   const now = instant(Date.now());
-  const found = search.find(words).slice(0, MOST_FOUND);
+  const found = search.find(words).slice(0, MAX_RESULTS);
   const told = found.map(({ document }) => ({
     ...{ name: document.name, title: document.title, at: document.at, age: ageWords(document.at, now) },
     ...{ cause: factText(document, 'cause'), outcome: factText(document, 'outcome') },

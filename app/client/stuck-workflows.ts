@@ -13,7 +13,7 @@ export interface StuckOptions {
 const TRIES = 3;
 const AT_ONCE = 8;
 /** Maximum number of workflows to inspect. Checking more would take longer than it is worth. */
-const AT_MOST = 2_000;
+const MAX_WORKFLOWS = 2_000;
 
 /**
  * Finds open workflows whose workflow task keeps failing. The server retries such tasks forever without reporting them.
@@ -25,7 +25,7 @@ export async function stuckWorkflows({ client, taskQueue }: StuckOptions): Promi
   const query = `ExecutionStatus = 'Running' AND TaskQueue = '${taskQueue}'`;
   for await (const { workflowId, runId } of client.workflow.list({ query })) {
     asked.push(turns(async () => ((await triesOf(client, workflowId, runId)) >= TRIES ? workflowId : null)));
-    if (asked.length >= AT_MOST) break;
+    if (asked.length >= MAX_WORKFLOWS) break;
   }
   const stuck = (await allSettled(asked)).filter((id) => id !== null).sort();
   if (stuck.length === 0) return null;

@@ -6,8 +6,8 @@ import type { YamlText } from '../../src/config/yaml-source.js';
 import type { Campaign } from './scoring/campaign.js';
 import { NO_FAULT, planTrials } from './scoring/campaign.js';
 
-const MOST_TRIALS = 1_000;
-const MOST_BESIDE = 0.9;
+const MAX_TRIALS = 1_000;
+const MAX_CONTROL_SHARE = 0.9;
 const SHARE = 'must be a share like `20%`, below 100%';
 
 const Arm = z
@@ -84,16 +84,16 @@ export function parseCampaign(text: YamlText, known: ReadonlyMap<string, KnownFa
     if (programs && lab !== 'machines') say(['programs'], 'needs `lab: machines`', programs);
     for (const [at, fault] of faults === 'all' ? [] : faults.entries())
       if (!all.includes(fault)) say(['faults', at], 'must be a name that `medic chaos list` shows', fault);
-  }).refine(({ withoutFault, transients, lookalikes }) => withoutFault + transients + lookalikes <= MOST_BESIDE, {
-    error: `leaves too little for its faults: \`withoutFault\`, \`transients\` and \`lookalikes\` may be ${100 * MOST_BESIDE}% together`,
+  }).refine(({ withoutFault, transients, lookalikes }) => withoutFault + transients + lookalikes <= MAX_CONTROL_SHARE, {
+    error: `leaves too little for its faults: \`withoutFault\`, \`transients\` and \`lookalikes\` may be ${100 * MAX_CONTROL_SHARE}% together`,
   });
   return parseYaml(
     text,
     checked
       .transform((asked) => campaignOf(asked, known.get(asked.subject)))
       .refine(({ faults }) => faults.some((fault) => fault !== NO_FAULT), { error: 'has no fault to try' })
-      .refine((one) => planTrials(one).length <= MOST_TRIALS, {
-        error: `plans more than ${MOST_TRIALS} trials: make several campaigns of it`,
+      .refine((one) => planTrials(one).length <= MAX_TRIALS, {
+        error: `plans more than ${MAX_TRIALS} trials: make several campaigns of it`,
       }),
   );
 }

@@ -10,7 +10,7 @@ export interface State {
 }
 
 /** Maximum number of difference lines shown to the user. The snapshots themselves are stored in full. */
-export const MOST_LINES = 20;
+export const MAX_LINES = 20;
 const RESTARTED = ' runs as another process';
 const SETTLED_WITHIN_MS = { fast: 45_000, real: 180_000 };
 const POLL_INTERVAL_MS = 500;
@@ -46,7 +46,7 @@ export async function changesSince(before: State, site: Site, hit: readonly stri
     withinMs: SETTLED_WITHIN_MS[site.profile],
     everyMs: POLL_INTERVAL_MS,
   });
-  return found.slice(0, MOST_LINES);
+  return found.slice(0, MAX_LINES);
 }
 
 /** Lists changed snapshot lines and restarts of processes that the fault did not target. */

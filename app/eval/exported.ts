@@ -18,7 +18,7 @@ export interface Exported {
 }
 
 /** Maximum file size. A thousand trials take about 10% of this. */
-const MOST_MIB = 64;
+const MAX_FILE_MIB = 64;
 
 const Share = z.number().min(0).max(1);
 
@@ -53,7 +53,7 @@ export async function readExported(file: string): Promise<Exported> {
     (found) => found.size,
     (error: Error) => refuse(error.message),
   );
-  if (size > MOST_MIB * 1024 ** 2) return refuse(`it has more than ${MOST_MIB} MiB`);
+  if (size > MAX_FILE_MIB * 1024 ** 2) return refuse(`it has more than ${MAX_FILE_MIB} MiB`);
   const read = File.safeParse(jsonOf(decodeText(await readFile(file))));
   if (!read.success) return refuse(read.error.issues[0]?.path.join('.') || 'no JSON of `medic eval export`');
   const exported = read.data.value as unknown as Exported;

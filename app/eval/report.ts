@@ -11,8 +11,8 @@ import type { TicketNarrative } from './scoring/trial-page.js';
 import { isWin } from './scoring/verdict.js';
 
 /** Maximum number of timeline entries shown per ticket. The rest remain in the ticket's archive. */
-const MOST_PARAGRAPHS = 200;
-const MOST_TICKETS = 5;
+const MAX_TIMELINE_ENTRIES = 200;
+const MAX_TICKETS = 5;
 
 export const scoresIn = ({ campaign, records }: CampaignFiles): Scores =>
   scoresOf(
@@ -36,14 +36,14 @@ export async function reportOf(files: CampaignFiles): Promise<string> {
 
 async function storiesOf({ trial, work }: ScoredTrial, files: CampaignFiles): Promise<readonly TicketNarrative[]> {
   const archive = createArchive({ home: join(files.folderOf(trial), 'medic') });
-  const tickets = work.tickets.slice(0, MOST_TICKETS) as TicketId[];
+  const tickets = work.tickets.slice(0, MAX_TICKETS) as TicketId[];
   const archived = await Promise.all(tickets.map((ticket) => archive.load(ticket)));
   return archived.flatMap((one) => (one ? [toTicketNarrative(one)] : []));
 }
 
 const toTicketNarrative = ({ ticket, trail }: ArchivedSummary): TicketNarrative => ({
   ticket: ticket.id,
-  timeline: trail.slice(0, MOST_PARAGRAPHS).flatMap((event) => {
+  timeline: trail.slice(0, MAX_TIMELINE_ENTRIES).flatMap((event) => {
     const { tag, lines, details } = renderTimelineEvent(event);
     return lines.length + details.length === 0 ? [] : [{ at: event.at, tag, lines: [...lines, ...details] }];
   }),

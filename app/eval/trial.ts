@@ -8,7 +8,7 @@ import { openOwnLab } from '../../chaos/own-lab.js';
 import type { Fault } from '../../chaos/protocol.js';
 import { healInjection, injectFault } from '../../chaos/run.js';
 import { instant } from '../../src/domain/ids.js';
-import { changesSince, differences, keepState, MOST_LINES, type State } from './changes.js';
+import { changesSince, differences, keepState, MAX_LINES, type State } from './changes.js';
 import type { AtWork, Operator, Outcome } from './operator.js';
 import type { Trial } from './scoring/campaign.js';
 import type { ScoredTrial, TrialRecord } from './scoring/record.js';
@@ -112,7 +112,7 @@ async function tryFault(scene: Scene & { readonly before: State; readonly client
     ]);
     const hit = injection.target.split(',');
     const left = await keepState(site, parts.folder, 'held').then(
-      (held) => differences(scene.before, held, hit).slice(0, MOST_LINES),
+      (held) => differences(scene.before, held, hit).slice(0, MAX_LINES),
       (error: Error) => [error.message],
     );
     parts.tell('the fault is taken away');

@@ -59,10 +59,10 @@ function createSubjectTracker(subject: string, options: AlertTrackerOptions): (r
   async function tell({ active, cleared }: AlertNews, { firing, told }: AlertTracker): Promise<void> {
     const withAll = async (one: Violation): Promise<Violation> =>
       isCount(one) && !told.has(one.fingerprint) ? { ...one, kept: await options.keep(linesOf(firing)) } : one;
-    const first = { active: await Promise.all(active.map(withAll)), cleared: cleared.slice(0, MOST_CLEARED) };
+    const first = { active: await Promise.all(active.map(withAll)), cleared: cleared.slice(0, MAX_CLEARED) };
     if (first.active.length + first.cleared.length > 0) await options.report(subject, first);
-    for (let from = MOST_CLEARED; from < cleared.length; from += MOST_CLEARED)
-      await options.report(subject, { active: [], cleared: cleared.slice(from, from + MOST_CLEARED) });
+    for (let from = MAX_CLEARED; from < cleared.length; from += MAX_CLEARED)
+      await options.report(subject, { active: [], cleared: cleared.slice(from, from + MAX_CLEARED) });
   }
 
   return (report) => {
@@ -74,7 +74,7 @@ function createSubjectTracker(subject: string, options: AlertTrackerOptions): (r
 }
 
 /** Maximum number of cleared fingerprints in one workflow message. */
-const MOST_CLEARED = 1_000;
+const MAX_CLEARED = 1_000;
 
 const linesOf = (firing: AlertTracker['firing']): string[] =>
   [...firing.values()].map(({ violation: { since, severity, target, message }, keys }) =>

@@ -4,7 +4,7 @@ import type { Material } from '../../src/agents/material.js';
 import type { Memory } from '../../src/subject/type.js';
 
 /** Maximum number of runs stored per workflow and branch. */
-const MOST_RUNS = 50;
+const MAX_RUNS = 50;
 
 /**
  * Stores the runs that GitHub reports, including successful ones, because a single failure does not show when the
@@ -18,7 +18,7 @@ export const keepBuilds =
     const { repository, run } = told;
     const key = JSON.stringify([repository, run.name, run.head_branch]);
     const kept = memory(`builds/${createHash('sha256').update(key).digest('hex').slice(0, 24)}.json`);
-    const runs = [...(((await kept.read()) ?? []) as GithubRun[]), run].slice(-MOST_RUNS);
+    const runs = [...(((await kept.read()) ?? []) as GithubRun[]), run].slice(-MAX_RUNS);
     await kept.write(runs);
     return { name: `${repository}: workflow runs`, text: JSON.stringify({ workflow_runs: runs }) };
   };

@@ -42,7 +42,7 @@ export interface RoutingDeps extends Known {
 }
 
 /** Maximum number of tickets remembered. The oldest are dropped first. */
-const MOST_TICKETS = 500;
+const MAX_TRACKED_TICKETS = 500;
 
 /**
  * Routes incoming messages one at a time. Each goes to the agent that declares it, or to an operator along with the
@@ -57,7 +57,7 @@ export function createRouting(deps: RoutingDeps): (letter: Letter) => Promise<De
   };
   const isStorm = () => {
     started = started.filter((at) => deps.now() - at < HOUR_MS);
-    return started.length >= MOST_AN_HOUR;
+    return started.length >= MAX_TICKETS_PER_HOUR;
   };
   return (letter) => oneByOne(() => deliver({ ...deps, start, isStorm }, letter));
 }
@@ -65,12 +65,12 @@ export function createRouting(deps: RoutingDeps): (letter: Letter) => Promise<De
 /**
  * Maximum number of agent tickets per hour. A thousand branches can fail at once, which is too many tickets to read.
  */
-const MOST_AN_HOUR = 50;
+const MAX_TICKETS_PER_HOUR = 50;
 const HOUR_MS = 3_600_000;
 
 const STORM: Pick<Work, 'agent' | 'because'> & { readonly about: string } = {
   ...{ agent: null, about: 'storm' },
-  because: `more than ${MOST_AN_HOUR} tickets of agents within an hour: the rest is not opened, look at its sender`,
+  because: `more than ${MAX_TICKETS_PER_HOUR} tickets of agents within an hour: the rest is not opened, look at its sender`,
 };
 
 type Deps = RoutingDeps & { readonly isStorm: () => boolean };
@@ -130,7 +130,7 @@ async function startOnce(deps: Deps, { seen, material, ...work }: Work): Promise
     ...(agent ? {} : { unrouted: because }),
   });
   const { [about]: _, ...others } = known;
-  await deps.tickets.write(Object.fromEntries([...Object.entries(others), [about, ticket]].slice(-MOST_TICKETS)));
+  await deps.tickets.write(Object.fromEntries([...Object.entries(others), [about, ticket]].slice(-MAX_TRACKED_TICKETS)));
   return { ticket, because };
 }
 

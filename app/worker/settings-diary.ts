@@ -36,7 +36,7 @@ interface Noted {
 }
 
 const EVERY_MS = 600_000;
-const MOST_SETTINGS = 8;
+const MAX_SETTINGS = 8;
 
 export function createSettingsDiary({ rooms, memory, whoChanged, now }: DiaryOptions): SettingsDiary {
   async function look(subject: string): Promise<readonly OddSetting[]> {
@@ -46,7 +46,7 @@ export function createSettingsDiary({ rooms, memory, whoChanged, now }: DiaryOpt
     const before = (await kept.read()) as Noted | null;
     const noted = noteDown(before, odd, instant(now()));
     await kept.write(noted);
-    const newest = [...odd].sort((a, b) => sinceOf(noted, b).localeCompare(sinceOf(noted, a))).slice(0, MOST_SETTINGS);
+    const newest = [...odd].sort((a, b) => sinceOf(noted, b).localeCompare(sinceOf(noted, a))).slice(0, MAX_SETTINGS);
     return Promise.all(
       newest.map(async (one) => ({ ...one, history: historyOf(noted, one, await whoChanged(one.name)) })),
     );

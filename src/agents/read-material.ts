@@ -11,9 +11,9 @@ export interface ReadMaterial {
   readonly gaps: readonly string[];
 }
 
-const MOST_FILES = 2_000;
-const MOST_MIB = 64;
-const MOST_BYTES = MOST_MIB * 1024 ** 2;
+const MAX_FILES = 2_000;
+const MAX_MIB = 64;
+const MAX_BYTES = MAX_MIB * 1024 ** 2;
 /** Folders to skip: a project's dependencies and its Git history are never the intended input. */
 const LEFT_OUT: ReadonlySet<string> = new Set(['node_modules', '.git']);
 
@@ -27,9 +27,9 @@ export async function readMaterial(paths: readonly string[]): Promise<ReadMateri
   const files = (await Promise.all(paths.map(filesAt))).flat();
   const material: Material[] = [];
   const gaps =
-    files.length > MOST_FILES ? [`${files.length - MOST_FILES} files were not read: at most ${MOST_FILES} are`] : [];
-  let left = MOST_BYTES;
-  for (const { path, name } of files.slice(0, MOST_FILES)) {
+    files.length > MAX_FILES ? [`${files.length - MAX_FILES} files were not read: at most ${MAX_FILES} are`] : [];
+  let left = MAX_BYTES;
+  for (const { path, name } of files.slice(0, MAX_FILES)) {
     const read = await readOne(path, left);
     if ('gap' in read) gaps.push(`${name}: ${read.gap}`);
     else material.push({ name, text: read.text });
@@ -69,7 +69,7 @@ async function filesBelow(folder: string): Promise<readonly string[]> {
 async function readOne(path: string, left: number): Promise<{ readonly text: string } | { readonly gap: string }> {
   if (path === '-') return { text: await text(process.stdin) };
   const { size } = await stat(path);
-  if (size > left) return { gap: `not read: at most ${MOST_MIB} MiB are` };
+  if (size > left) return { gap: `not read: at most ${MAX_MIB} MiB are` };
   const read = decodeText(await readFile(path));
   return read.includes('\0') ? { gap: 'it is no text; unpack what is compressed' } : { text: read };
 }

@@ -1,11 +1,11 @@
 import * as z from 'zod';
 import { MAX_AGENTS } from '../domain/budget/budget-books.js';
-import { type Ceilings, MOST_USD } from '../domain/budget/ceilings.js';
+import { type Ceilings, MAX_USD } from '../domain/budget/ceilings.js';
 import { AGENT_NAME } from '../domain/budget/reservation.js';
 import { checkNames, type KnownNames } from './check-names.js';
 import { parseYaml, readConfigText } from './yaml-file.js';
 
-const Usd = z.number().min(0).max(MOST_USD);
+const Usd = z.number().min(0).max(MAX_USD);
 
 const PERCENT = 'must be a percentage like `80%`';
 const Percent = z.string({ error: PERCENT }).transform((text, context): number => {

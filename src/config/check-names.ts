@@ -63,10 +63,10 @@ export function checkNames(text: YamlText, uses: readonly NameUse[]): readonly s
   });
 }
 
-const MOST_LISTED = 8;
+const MAX_LISTED = 8;
 
 const listed = (names: readonly string[]): string =>
-  [...names.slice(0, MOST_LISTED), ...(names.length > MOST_LISTED ? ['…'] : [])].join(', ');
+  [...names.slice(0, MAX_LISTED), ...(names.length > MAX_LISTED ? ['…'] : [])].join(', ');
 
 /** Returns the known name that the user most likely meant. */
 const meantBy = (name: string, known: readonly string[]): string | undefined =>

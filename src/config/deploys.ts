@@ -9,7 +9,7 @@ const MINUTE_MS = 60_000;
 const SHORTEST_MS = 5 * MINUTE_MS;
 const LONGEST_MS = 60 * MINUTE_MS;
 /** Maximum number of objectives. Each one costs a query. */
-const MOST_OBJECTIVES = 20;
+const MAX_OBJECTIVES = 20;
 
 const Objective = z
   .strictObject({
@@ -38,7 +38,7 @@ export const Deploys = z
           error: 'must be from `5m` to `1h`',
         }).default(30 * MINUTE_MS),
         subject: z.string().min(1).optional(),
-        objectives: z.array(Objective).min(1).max(MOST_OBJECTIVES),
+        objectives: z.array(Objective).min(1).max(MAX_OBJECTIVES),
       })
       .describe('the deploys of a service')
       .transform(({ after, ...rule }): DeployRule => ({ ...rule, afterMs: after })),

@@ -11,7 +11,7 @@ const AROUND_TEXT = new RegExp(`^[${ODD}]+|[${ODD}]+$`, 'gm');
 const BEFORE_VALUE = new RegExp(`^(?:-?[${ODD}])+|^[^:\\n]*:[${ODD}]+|[${ODD}]+$`, 'gm');
 
 /** Maximum number of passes, which exceeds any realistic nesting of lists and mappings within one line. */
-const MOST_PASSES = 20;
+const MAX_PASSES = 20;
 
 /**
  * Replaces Unicode spaces with normal ones in indentation and around keys and values. Those inside values, quoted
@@ -19,7 +19,7 @@ const MOST_PASSES = 20;
  */
 export function withSpaces(text: string): string {
   let before = text;
-  for (let pass = 0; pass < MOST_PASSES && before.search(ANY) !== -1; pass += 1) {
+  for (let pass = 0; pass < MAX_PASSES && before.search(ANY) !== -1; pass += 1) {
     const after = onePass(before);
     if (after === before) break;
     before = after;

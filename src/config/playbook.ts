@@ -7,7 +7,7 @@ import type { YamlText } from './yaml-source.js';
 
 const Text = z.string().trim().min(1);
 const Word = z.string().regex(NAME, { error: 'must be a short name like `free-disk-space`' });
-const MOST_STEPS = 8;
+const MAX_STEPS = 8;
 
 /** A parameter's source and allowed values. */
 const Parameter = z
@@ -83,7 +83,7 @@ const Playbook = z
     effect: Text,
     risk: Text,
     parameters: z.record(z.string().regex(/^[a-z][a-zA-Z0-9]*$/), Parameter).default({}),
-    steps: z.array(Step).min(1).max(MOST_STEPS),
+    steps: z.array(Step).min(1).max(MAX_STEPS),
   })
   .describe('a playbook');
 

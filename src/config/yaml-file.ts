@@ -21,12 +21,12 @@ export interface ConfigText {
 }
 
 /** Maximum file size. The topology of a 1,000-node cluster is about half of this. */
-const MOST_BYTES = 4 * 1024 * 1024;
+const MAX_BYTES = 4 * 1024 * 1024;
 
 /** Throws `MEDIC_CONFIG_UNREADABLE`. */
 export async function readConfigText(path: string): Promise<ConfigText> {
   const bytes = await readBytes(path).catch((failure: Error) => unreadable(path, failure.message));
-  if (bytes.length > MOST_BYTES) return unreadable(path, `it has more than ${MOST_BYTES / 1024 ** 2} MiB`);
+  if (bytes.length > MAX_BYTES) return unreadable(path, `it has more than ${MAX_BYTES / 1024 ** 2} MiB`);
   const text = decodeText(bytes);
   if (text.includes('\0')) return unreadable(path, 'it holds zero bytes, so it is no text: save it as UTF-8');
   return { text, sha256: createHash('sha256').update(bytes).digest('hex') };
@@ -35,7 +35,7 @@ export async function readConfigText(path: string): Promise<ConfigText> {
 /** Reads at most one byte more than the limit, because the size of a device or pipe is unknown. */
 async function readBytes(path: string): Promise<Buffer> {
   const parts: Buffer[] = [];
-  for await (const part of createReadStream(path, { end: MOST_BYTES })) parts.push(part as Buffer);
+  for await (const part of createReadStream(path, { end: MAX_BYTES })) parts.push(part as Buffer);
   return Buffer.concat(parts);
 }
 

@@ -80,18 +80,18 @@ async function parse(bytes: Uint8Array, source: string): Promise<z.infer<typeof 
   }
 }
 
-const MOST_BYTES = 256 * 1024 ** 2;
+const MAX_BYTES = 256 * 1024 ** 2;
 
 /** Also accepts uncompressed input, because browsers and mail clients may decompress a `.gz` file in transit. */
 async function unpacked(bytes: Uint8Array): Promise<string> {
   const isPacked = bytes[0] === 0x1f && bytes[1] === 0x8b;
-  const plain = isPacked ? await promisify(gunzip)(bytes, { maxOutputLength: MOST_BYTES }) : bytes;
+  const plain = isPacked ? await promisify(gunzip)(bytes, { maxOutputLength: MAX_BYTES }) : bytes;
   return new TextDecoder().decode(plain);
 }
 
 function whyNot(failure: Error & { readonly code?: string }): string {
   if (failure instanceof z.ZodError) return `its \`${failure.issues[0]?.path.join('.')}\` is not as expected`;
-  if (failure.code === 'ERR_BUFFER_TOO_LARGE') return `it has more than ${MOST_BYTES / 1024 ** 2} MiB`;
+  if (failure.code === 'ERR_BUFFER_TOO_LARGE') return `it has more than ${MAX_BYTES / 1024 ** 2} MiB`;
   const isCut = failure.code === 'Z_BUF_ERROR' || /Unexpected end|Unterminated string/.test(failure.message);
   return isCut ? 'it is truncated: copy it again, whole' : 'it is none';
 }

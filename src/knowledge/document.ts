@@ -25,7 +25,7 @@ export interface KnowledgeDocument {
 /** Extensions of the files that are read. */
 export const ENDINGS = /\.(md|markdown|mdown|txt)$/i;
 
-const MOST_VALUE = 300;
+const MAX_VALUE_LENGTH = 300;
 /**
  * Number of leading lines searched for metadata outside the front matter, such as `**Date:** 2024-05-03` or `| Host |
  * kv-1 |`.
@@ -105,7 +105,7 @@ function textsOf(value: unknown): string[] {
   if (Array.isArray(value)) return value.flatMap(textsOf);
   if (typeof value === 'object')
     return Object.entries(value).flatMap(([key, one]) => textsOf(one).map((t) => `${key}: ${t}`));
-  return [oneLine(String(value), MOST_VALUE)];
+  return [oneLine(String(value), MAX_VALUE_LENGTH)];
 }
 
 /**
@@ -118,14 +118,14 @@ function factsInText(body: string): KnowledgeDocument['facts'] {
     const match = /^[\s>|*_+-]*([^:：|*_]{2,30})[\s*_]*[:：|][\s*_|]*(.+?)[\s|*_]*$/u.exec(line);
     const fact = match?.[1] ? factNamed(match[1]) : null;
     return fact && match?.[2] && /[\p{L}\p{N}]/u.test(match[2])
-      ? [[fact, [oneLine(match[2], MOST_VALUE)]] as const]
+      ? [[fact, [oneLine(match[2], MAX_VALUE_LENGTH)]] as const]
       : [];
   });
   const below = lines.flatMap((line, at) => {
     const heading = /^#{1,6}\s+(.*?)\s*#*$/.exec(line)?.[1];
     const fact = heading ? factNamed(heading) : null;
     const words = fact ? paragraphAfter(lines, at + 1) : '';
-    return fact && words !== '' ? [[fact, [oneLine(words, MOST_VALUE)]] as const] : [];
+    return fact && words !== '' ? [[fact, [oneLine(words, MAX_VALUE_LENGTH)]] as const] : [];
   });
   return Object.fromEntries([...below, ...written].reverse());
 }

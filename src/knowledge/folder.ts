@@ -5,10 +5,10 @@ import { inTurns } from '../util/in-turns.js';
 import { ENDINGS, type KnowledgeDocument, readDocument } from './document.js';
 
 /** Maximum number of files read. A larger folder is unlikely to be a team's knowledge base. */
-const MOST_FILES = 5_000;
+const MAX_FILES = 5_000;
 /** Maximum number of bytes read from the start of each file. */
-const MOST_BYTES = 256 * 1024;
-const MOST_DEPTH = 12;
+const MAX_BYTES = 256 * 1024;
+const MAX_DEPTH = 12;
 /** Matches files that describe the folder rather than an incident. */
 const ABOUT = /^(readme|changelog|license|contributing|template|_.*)\.[a-z]+$/i;
 const READ_AT_ONCE = 16;
@@ -27,9 +27,9 @@ export function createFolderReader(): (folder: string) => Promise<KnowledgeFolde
   return async (folder) => {
     const found = await filesBelow(folder);
     const complaints: string[] =
-      found.length > MOST_FILES ? [`only ${MOST_FILES} of ${found.length} files are read`] : [];
+      found.length > MAX_FILES ? [`only ${MAX_FILES} of ${found.length} files are read`] : [];
     const documents = await Promise.all(
-      found.slice(0, MOST_FILES).map((path) =>
+      found.slice(0, MAX_FILES).map((path) =>
         some(async () => {
           try {
             return await read(folder, path);
@@ -51,8 +51,8 @@ export function createFolderReader(): (folder: string) => Promise<KnowledgeFolde
     if (before?.version === version) return before.document;
     const document = readDocument(path, await textOf(file));
     const whole =
-      size > MOST_BYTES
-        ? { ...document, complaints: [...document.complaints, `only its first ${MOST_BYTES / 1024} KiB are read`] }
+      size > MAX_BYTES
+        ? { ...document, complaints: [...document.complaints, `only its first ${MAX_BYTES / 1024} KiB are read`] }
         : document;
     kept.set(file, { version, document: whole });
     return whole;
@@ -75,7 +75,7 @@ async function filesBelow(folder: string, below = '', depth = 0): Promise<string
     .sort((a, b) => a.name.localeCompare(b.name))
     .map(async (entry) => {
       const path = below === '' ? entry.name : `${below}/${entry.name}`;
-      if (entry.isDirectory()) return depth < MOST_DEPTH ? filesBelow(folder, path, depth + 1) : [];
+      if (entry.isDirectory()) return depth < MAX_DEPTH ? filesBelow(folder, path, depth + 1) : [];
       return ENDINGS.test(entry.name) && !ABOUT.test(entry.name) ? [path] : [];
     });
   return (await Promise.all(found)).flat();
@@ -85,7 +85,7 @@ async function filesBelow(folder: string, below = '', depth = 0): Promise<string
 export async function textOf(file: string): Promise<string> {
   const handle = await open(file, 'r');
   try {
-    const { buffer, bytesRead } = await handle.read(Buffer.alloc(MOST_BYTES), 0, MOST_BYTES, 0);
+    const { buffer, bytesRead } = await handle.read(Buffer.alloc(MAX_BYTES), 0, MAX_BYTES, 0);
     return asText(buffer.subarray(0, bytesRead));
   } finally {
     await handle.close();

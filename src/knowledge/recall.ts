@@ -28,8 +28,8 @@ export interface Knowledge {
   readonly search: KnowledgeSearch;
 }
 
-const MOST_HITS = 5;
-const MOST_EXCERPT = 300;
+const MAX_HITS = 5;
+const MAX_EXCERPT_LENGTH = 300;
 const DAY_MS = 86_400_000;
 /** Minimum similarity, relative to the best match. Documents below it are considered unrelated. */
 const LIKE = 0.25;
@@ -54,7 +54,7 @@ export function recallFrom({ documents, search }: Knowledge, question: Question)
   const likely = likelyCause(alike.filter((match) => !against(match)));
   const matches = [...alike, ...ofCause(likely, { documents, alike, question })];
   const standing = matches.filter((match) => !against(match));
-  const shown = [...matches].sort((a, b) => rank(b) - rank(a) || byDate(b, a)).slice(0, MOST_HITS);
+  const shown = [...matches].sort((a, b) => rank(b) - rank(a) || byDate(b, a)).slice(0, MAX_HITS);
   return {
     hits: shown.map((match) => hitOf(match, { now: question.now, against: against(match) })),
     ...(likely === null ? {} : { likely }),
@@ -201,5 +201,5 @@ export function ageWords(at: Instant | null, now: Instant): string {
 /** Returns the start of the text, skipping headings and tables. */
 function excerptOf({ body }: KnowledgeDocument): string {
   const lines = body.split('\n').filter((line) => !/^\s*([#|>`=-]|$)/.test(line));
-  return oneLine(lines.join(' '), MOST_EXCERPT);
+  return oneLine(lines.join(' '), MAX_EXCERPT_LENGTH);
 }

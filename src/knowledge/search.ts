@@ -10,7 +10,7 @@ export interface KnowledgeSearch {
 const FIELDS = ['title', 'symptoms', 'cause', 'node', 'cure', 'text'] as const;
 const BOOST = { title: 3, symptoms: 4, cause: 3, node: 4, cure: 1.5, text: 1 };
 /** Maximum indexed text per document, so that a pasted log does not outweigh everything else. */
-const MOST_TEXT = 32 * 1024;
+const MAX_INDEXED_CHARACTERS = 32 * 1024;
 
 /**
  * Builds an in-memory index of all documents. The files are the source of truth, and the index is rebuilt when they
@@ -42,7 +42,7 @@ const entryOf = (document: KnowledgeDocument, id: number) => ({
   id,
   title: document.title,
   ...Object.fromEntries(FIELDS.slice(1, -1).map((field) => [field, factText(document, field as 'cause')])),
-  text: `${document.name} ${document.head} ${document.body}`.slice(0, MOST_TEXT),
+  text: `${document.name} ${document.head} ${document.body}`.slice(0, MAX_INDEXED_CHARACTERS),
 });
 
 const SEGMENTS = new Intl.Segmenter(undefined, { granularity: 'word' });

@@ -14,7 +14,7 @@ export interface Deploy {
 }
 
 /** Maximum number of deploys stored. Older ones are dropped. */
-const MOST_DEPLOYS = 20;
+const MAX_DEPLOYS = 20;
 /** Maximum healthy time credited between two samples. Health during a longer gap is unknown. */
 const LONGEST_STEP_MS = 60_000;
 
@@ -37,7 +37,7 @@ export function noteDeploys(deploys: readonly Deploy[], { at, revisions, isWell 
   return [
     ...deploys.map((deploy) => (goesOn(deploy) ? lengthened(deploy, { at, isWell }) : deploy)),
     ...begun.map((revision) => ({ revision, from: at, until: at, wellMs: 0, wellAt: isWell ? at : null })),
-  ].slice(-MOST_DEPLOYS);
+  ].slice(-MAX_DEPLOYS);
 }
 
 function lengthened(deploy: Deploy, { at, isWell }: Pick<Seen, 'at' | 'isWell'>): Deploy {

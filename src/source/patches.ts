@@ -24,7 +24,7 @@ const MAX_BYTES = 64 * 1024;
 /** Number of characters kept from the end of a failed command's output. */
 const LAST_CHARACTERS = 1_000;
 /** Maximum number of cached results. Policy evaluates a plan several times, but its patch is tested only once. */
-const MOST_KEPT = 10;
+const MAX_CACHED_RESULTS = 10;
 
 /** Tests patches in temporary copies of the repository, leaving the user's copy untouched. */
 export function createPatches(options: PatchesOptions): Patches {
@@ -34,7 +34,7 @@ export function createPatches(options: PatchesOptions): Patches {
       const key = `${patch.revision} ${patch.diff}`;
       const trial = tried.get(key) ?? (await inCopy((folder) => tryIn(folder, patch, { ...options, signal })));
       tried.set(key, trial);
-      if (tried.size > MOST_KEPT) tried.delete(tried.keys().next().value as string);
+      if (tried.size > MAX_CACHED_RESULTS) tried.delete(tried.keys().next().value as string);
       return trial;
     },
     isDeployed: (picture, { revision }) => opposite(whetherRuns((picture as WithDeployed).deployed, revision)),

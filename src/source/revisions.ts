@@ -7,8 +7,8 @@ import type { Changed } from './deployed.js';
 const WITHIN_MS = 10_000;
 const MAX_BYTES = 64 * 1024;
 /** Maximum number of distinct words read from the command's output. Allows for one per node and more. */
-const MOST_WORDS = 100;
-const MOST_PATHS = 10;
+const MAX_WORDS = 100;
+const MAX_PATHS = 10;
 
 /** The host that runs the subject's command, and the host that reads its repository. */
 export interface Places {
@@ -21,7 +21,7 @@ export async function fetchRunningRevisions(source: SourceSettings, { host, git 
   const { running } = source;
   if (running === undefined) return [await newestCommit(source, git)];
   const said = await output(host, running);
-  const words = [...new Set(said.match(WORD) ?? [])].slice(0, MOST_WORDS);
+  const words = [...new Set(said.match(WORD) ?? [])].slice(0, MAX_WORDS);
   const commits = await commitsOf(words, git);
   const named = words.filter((word) => commits.has(word));
   // Prefer hashes, because another word may match a branch name by coincidence.
@@ -59,7 +59,7 @@ export async function fetchChangedFiles(
   const between = async (paths: readonly string[]): Promise<readonly string[]> => {
     if (paths.length === 0) return [];
     const names = await output(git, `git diff --name-only ${from} ${to} -- ${pathsOf(source, paths)}`);
-    return names.split('\n').filter(Boolean).slice(0, MOST_PATHS);
+    return names.split('\n').filter(Boolean).slice(0, MAX_PATHS);
   };
   return { configuration: await between(source.configuration), schema: await between(source.schema) };
 }

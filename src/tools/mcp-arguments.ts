@@ -20,7 +20,7 @@ function typed(text: string, type: unknown): unknown {
 }
 
 const NAME = /^\w{1,60}$/;
-const MOST = 12;
+const MAX_ARGUMENTS_SHOWN = 12;
 
 /**
  * Describes a tool's parameters, for example `?query=string&limit=integer`. Includes only names and types, because the
@@ -28,7 +28,7 @@ const MOST = 12;
  */
 export function describeToolArguments({ properties = {}, required = [] }: InputSchema = {}): string {
   const names = Object.keys(properties).filter((name) => NAME.test(name));
-  const sorted = names.sort((a, b) => Number(required.includes(b)) - Number(required.includes(a))).slice(0, MOST);
+  const sorted = names.sort((a, b) => Number(required.includes(b)) - Number(required.includes(a))).slice(0, MAX_ARGUMENTS_SHOWN);
   const told = sorted.map((name) => `${name}=${wordOf(properties[name]?.type)}`);
   return told.length > 0 ? `?${told.join('&')}` : '';
 }

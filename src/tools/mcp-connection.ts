@@ -14,8 +14,8 @@ type Env = Readonly<Record<string, string | undefined>>;
 const WITHIN_MS = 20_000;
 /** Timeout for starting a server, which a package manager may have to download first. */
 const START_MS = 60_000;
-const MOST_PAGES = 10;
-const MOST_BYTES = 1024 * 1024;
+const MAX_PAGES = 10;
+const MAX_RESPONSE_BYTES = 1024 * 1024;
 
 /** A live connection to an MCP server. */
 export interface McpConnection {
@@ -39,8 +39,8 @@ export async function connectMcp(settings: McpServerConfig, env: Env, onClose: (
       const { content, isError } = await client.callTool(asked, undefined, { signal, timeout: WITHIN_MS });
       const text = textIn(content);
       if (isError) throw new Error(`it refuses: ${oneLine(text, 300)}`);
-      if (Buffer.byteLength(text) <= MOST_BYTES) return text;
-      throw new Error(`the answer has more than ${MOST_BYTES / 1024 ** 2} MiB: ask for less`);
+      if (Buffer.byteLength(text) <= MAX_RESPONSE_BYTES) return text;
+      throw new Error(`the answer has more than ${MAX_RESPONSE_BYTES / 1024 ** 2} MiB: ask for less`);
     },
     close: () => client.close(),
   };
@@ -49,7 +49,7 @@ export async function connectMcp(settings: McpServerConfig, env: Env, onClose: (
 async function schemasOf(client: Client): Promise<McpConnection['schemas']> {
   const schemas = new Map<string, InputSchema>();
   let cursor: string | undefined;
-  for (let page = 0; page < MOST_PAGES; page++) {
+  for (let page = 0; page < MAX_PAGES; page++) {
     const { tools, nextCursor } = await client.listTools({ cursor }, { timeout: WITHIN_MS });
     for (const { name, inputSchema } of tools) schemas.set(name, inputSchema as InputSchema);
     cursor = nextCursor;

@@ -14,7 +14,7 @@ const READS = /^\/api\/v1\/(query|query_range|series|labels|label\/[^/]+\/values
 /** Time that Prometheus may spend on one query. The server also has its own limit. */
 const TIMEOUT = '9s';
 /** Maximum number of series in a response. Older servers ignore the parameter and return all series. */
-const MOST_SERIES = 500;
+const MAX_SERIES = 500;
 
 /** Creates a tool for Prometheus or any server with a compatible API. */
 export const createPrometheus = (settings: WebTool, env: NodeJS.ProcessEnv): Tool => ({
@@ -67,7 +67,7 @@ function bounded(path: string): string {
   if (!/\/query(_range)?$/.test(route)) return path;
   const parameters = new URLSearchParams(query);
   if (!parameters.has('timeout')) parameters.set('timeout', TIMEOUT);
-  if (!parameters.has('limit')) parameters.set('limit', `${MOST_SERIES}`);
+  if (!parameters.has('limit')) parameters.set('limit', `${MAX_SERIES}`);
   return `${route}?${parameters}`;
 }
 

@@ -11,7 +11,7 @@ type Env = Readonly<Record<string, string | undefined>>;
 /** Request timeout, the same as for a query on a host. */
 const WITHIN_MS = 10_000;
 /** Maximum response size. A larger response means that the query was too broad to be useful. */
-const MOST_BYTES = 1024 * 1024;
+const MAX_RESPONSE_BYTES = 1024 * 1024;
 
 export interface WebRequest {
   /** Path and query string, relative to the tool's URL. */
@@ -66,7 +66,7 @@ async function textOf(body: AsyncIterable<Uint8Array> | null): Promise<string> {
   for await (const chunk of body ?? []) {
     chunks.push(chunk);
     bytes += chunk.length;
-    if (bytes > MOST_BYTES) throw new Error(`the answer has more than ${MOST_BYTES / 1024 ** 2} MiB: ask for less`);
+    if (bytes > MAX_RESPONSE_BYTES) throw new Error(`the answer has more than ${MAX_RESPONSE_BYTES / 1024 ** 2} MiB: ask for less`);
   }
   return Buffer.concat(chunks).toString();
 }

@@ -80,7 +80,7 @@ const decidesQuickly = seenByClients(
 );
 
 /** Maximum number of keys without an expiry that is tolerated. A few may have been written by hand. */
-const MOST_IMMORTAL = 100;
+const MAX_KEYS_WITHOUT_EXPIRY = 100;
 
 /** Checks for keys without an expiry, which are never cleaned up. The service itself writes none. */
 const keysExpire: LimiterHealthCheck = {
@@ -94,7 +94,7 @@ const keysExpire: LimiterHealthCheck = {
       ({ name, info }) => {
         if (!info.known) return UNKNOWN;
         const immortal = info.value.keys - info.value.expiring;
-        return immortal <= MOST_IMMORTAL ? HOLDS : broken('medium', `${immortal} keys of ${name} never expire`);
+        return immortal <= MAX_KEYS_WITHOUT_EXPIRY ? HOLDS : broken('medium', `${immortal} keys of ${name} never expire`);
       },
     ),
 };

@@ -4,7 +4,7 @@ import type { Violation } from '../../src/domain/monitor/violation.js';
 import type { DiagnosisRule, CandidateCause } from '../../src/subject/protocol.js';
 import { doesAnswer, storeNamed, timesOf } from './picture/look-up.js';
 import { membersInQuorum, pdMajority } from './picture/pd-quorum.js';
-import { deafMs, isDrained, mostBlamed, serviceOf, slowRiseOf } from './picture/trends.js';
+import { deafMs, isDrained, findMostBlamedStore, serviceOf, slowRiseOf } from './picture/trends.js';
 import type { TikvState } from './picture.js';
 import { fromOutside } from './rules/from-outside.js';
 import { listSchedulingCandidates } from './rules/order-suspects.js';
@@ -65,7 +65,7 @@ const slowStore: Rule = {
     targetOf(violations, 'leaders-fast') ??
     failingWithSpace(violations),
   suspects: (target, picture) => [
-    ...listStoreCandidates(mostBlamed(picture) ?? (target === 'cluster' ? slowest(picture) : null) ?? target, picture),
+    ...listStoreCandidates(findMostBlamedStore(picture) ?? (target === 'cluster' ? slowest(picture) : null) ?? target, picture),
     pdStale(),
   ],
 };
@@ -159,9 +159,9 @@ function outstanding(picture: TikvState): Target | null {
     first((name) => deafMs(picture, name) > timesOf(picture).storeHeartbeatMs / 2) ??
     first((name) => isRefusing(picture, name)) ??
     first((name) => factOf(slowRiseOf(picture, name)) !== null) ??
-    mostBlamed(picture) ??
+    findMostBlamedStore(picture) ??
     first((name) => serviceOf(picture, name)?.isSlow ?? false) ??
-    mostMissed(picture) ??
+    findStoreWithMostPending(picture) ??
     first((name) => isDrained(picture, name))
   );
 }
@@ -177,7 +177,7 @@ function isRefusing(picture: TikvState, name: Target): boolean {
   return door?.known === true && door.value.kind === 'refused';
 }
 
-function mostMissed({ vitals }: TikvState): Target | null {
+function findStoreWithMostPending({ vitals }: TikvState): Target | null {
   const missed = vitals.stores.map(({ name, pd }) => ({ name, peers: (pd.known && pd.value?.pendingPeers) || 0 }));
   const most = missed.reduce((a, b) => (b.peers > a.peers ? b : a), { name: '', peers: 0 });
   return most.peers > 0 ? most.name : null;

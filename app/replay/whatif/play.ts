@@ -33,7 +33,7 @@ export interface Played {
 }
 
 /** Maximum number of workflow tasks. A ticket that needs more is stuck in a loop. */
-const MOST_TASKS = 2_000;
+const MAX_TASKS = 2_000;
 /** Assumed duration of an activity that has no recorded timing. */
 const STEP_MS = 10;
 
@@ -275,7 +275,7 @@ class Playing {
 
   /** Continues the run after it has left the recording. */
   private async goOn(): Promise<Played> {
-    for (let tasks = 0; tasks < MOST_TASKS; tasks += 1) {
+    for (let tasks = 0; tasks < MAX_TASKS; tasks += 1) {
       if (this.isClosed) return this.ended();
       const jobs = await this.nextJobs();
       if (typeof jobs === 'string') return this.stop(jobs);
@@ -283,7 +283,7 @@ class Playing {
       const moment = { at: this.at, historyLength: this.length, isReplaying: false };
       this.hear((await this.stage.perform(jobs, moment, null)).events);
     }
-    return this.stop(`it went on for more than ${MOST_TASKS} tasks`);
+    return this.stop(`it went on for more than ${MAX_TASKS} tasks`);
   }
 
   /** Returns the next jobs, or the reason there are none. */

@@ -118,11 +118,11 @@ function addressOf({ drafts }: PolicyEvaluationInput, endpoints: Readonly<Record
   return addresses.find((address) => !Object.hasOwn(endpoints, address)) ?? null;
 }
 
-const MOST_NAMED = 5;
+const MAX_LISTED_TICKETS = 5;
 
 function caveatOf({ ruling, rate }: PolicyEvaluation, { missing }: KnownRuns): string | null {
   if (ruling.kind !== 'pre-approved' || rate === null || missing.length === 0) return null;
-  const named = missing.slice(0, MOST_NAMED).join(', ');
-  const more = missing.length > MOST_NAMED ? ` and ${missing.length - MOST_NAMED} more` : '';
+  const named = missing.slice(0, MAX_LISTED_TICKETS).join(', ');
+  const more = missing.length > MAX_LISTED_TICKETS ? ` and ${missing.length - MAX_LISTED_TICKETS} more` : '';
   return `unless its rate was used up: what ${named}${more} did is not known here`;
 }

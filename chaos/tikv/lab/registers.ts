@@ -13,7 +13,7 @@ export interface Registers {
 
 /** Requests go out in bunches: to wake every store for each takes twice the processor time. */
 const TICK_MS = 500;
-const MOST_UNDER_WAY = 200;
+const MAX_IN_FLIGHT = 200;
 const READ_TRIES = 5;
 
 /** Requests a second after so many seconds. */
@@ -47,7 +47,7 @@ export function useRegisters(registers: Registers, demand: Demand): LabClients {
       const place = places[demand === 'hot-key' && started % 4 > 0 ? 0 : started % places.length];
       // Each place is written in one round and read in the next.
       const isRead = Math.floor(started / places.length) % 2 === 1;
-      if (!place || underWay.size >= MOST_UNDER_WAY) window.failed += 1;
+      if (!place || underWay.size >= MAX_IN_FLIGHT) window.failed += 1;
       else follow(place.isWriting || isRead ? read(place) : write(place));
     }
   }

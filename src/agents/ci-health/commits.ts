@@ -8,7 +8,7 @@ export interface Commit {
   readonly subject: string;
 }
 
-const MOST_WORDS = 100;
+const MAX_TEXT_CHARS = 100;
 /** Patterns for any long format of `git log`, and for `git log --oneline`. */
 const LONG = /^commit ([0-9a-f]{7,64})\b/;
 const SHORT = /^([0-9a-f]{7,64}) (?:\(.*?\) )?(.+)$/;
@@ -34,14 +34,14 @@ function longCommits(lines: readonly string[]): Commit[] {
 
 function withLine(commit: Commit, line: string): Commit {
   const author = /^Author:\s+(.+?)\s*(?:<.*>)?$/.exec(line)?.[1];
-  if (author) return { ...commit, by: oneLine(author, MOST_WORDS) };
+  if (author) return { ...commit, by: oneLine(author, MAX_TEXT_CHARS) };
   // git indents the commit message.
-  return commit.subject === '' && line.startsWith('    ') ? { ...commit, subject: oneLine(line, MOST_WORDS) } : commit;
+  return commit.subject === '' && line.startsWith('    ') ? { ...commit, subject: oneLine(line, MAX_TEXT_CHARS) } : commit;
 }
 
 function shortCommit(line: string): Commit[] {
   const [, hash, subject = ''] = SHORT.exec(line) ?? [];
-  return hash ? [{ hash, by: null, subject: oneLine(subject, MOST_WORDS) }] : [];
+  return hash ? [{ hash, by: null, subject: oneLine(subject, MAX_TEXT_CHARS) }] : [];
 }
 
 /** Checks whether two hashes refer to the same commit, allowing either to be abbreviated. */

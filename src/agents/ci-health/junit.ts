@@ -7,7 +7,7 @@ import { hashIn, type Result, type Run, record } from './run.js';
 /** A parsed JUnit report. `isCut` is true if the file is truncated. */
 export type ReadJunit = Run & { readonly isCut: boolean };
 
-const MOST_WORDS = 200;
+const MAX_TEXT_CHARS = 200;
 /**
  * Child elements that mark a test case as other than a plain pass, across all JUnit dialects. A later element never
  * overrides a failure.
@@ -90,7 +90,7 @@ class Report {
   }
 
   say(words: string): void {
-    if (this.words.length < MOST_WORDS) this.words += words;
+    if (this.words.length < MAX_TEXT_CHARS) this.words += words;
   }
 
   close(tag: string): void {
@@ -146,7 +146,7 @@ function caseOf({ classname, class: named, name = '', status, result }: Attribut
   const within = classname || named || suites.findLast((suite) => suite !== '') || '';
   const test = within === '' || name.startsWith(within) ? name : `${within}.${name}`;
   const state = STATES[plain(status ?? '')] ?? STATES[plain(result ?? '')] ?? 'passed';
-  return { test: oneLine(test, MOST_WORDS), outcome: state, says: '' };
+  return { test: oneLine(test, MAX_TEXT_CHARS), outcome: state, says: '' };
 }
 
 /** Applies an outcome to a test case. A failure overrides a flake, because the test never passed. */
@@ -170,5 +170,5 @@ const firstLine = (text: string): string =>
       .split('\n')
       .find((line) => line.trim() !== '')
       ?.replace(/^(?:[\w$]+\.)+(?=\w+(?:Error|Exception)\b)/, '') ?? '',
-    MOST_WORDS,
+    MAX_TEXT_CHARS,
   );

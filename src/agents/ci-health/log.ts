@@ -3,7 +3,7 @@ import { oneLine } from '../../domain/text/plain-text.js';
 import type { Material } from '../material.js';
 import { hashIn, type Result, type Run, record } from './run.js';
 
-const MOST_WORDS = 200;
+const MAX_TEXT_CHARS = 200;
 
 /**
  * Patterns for the one-line results of each test runner. The `says` group captures the failure message, if it is on the
@@ -60,7 +60,7 @@ export function readLog({ name, text }: Material): ReadLog | null {
   if (!hasTests && broke === null) return null;
   const hasFailed = [...results.values()].some(({ outcome }) => outcome === 'failed');
   // If any test failed, attribute the error to the tests rather than the build.
-  if (broke !== null && !hasFailed) record(results, BUILD, { outcome: 'failed', says: oneLine(broke, MOST_WORDS) });
+  if (broke !== null && !hasFailed) record(results, BUILD, { outcome: 'failed', says: oneLine(broke, MAX_TEXT_CHARS) });
   return {
     ...{ name, results, hasTests },
     at: stamp === undefined ? null : Date.parse(stamp.slice(0, stamp.indexOf(' '))),
@@ -73,7 +73,7 @@ function resultIn(line: string): (Result & { readonly test: string }) | null {
   for (const { line: form, outcome } of RESULTS) {
     const found = form.exec(line)?.groups;
     if (found?.test)
-      return { test: oneLine(found.test, MOST_WORDS), outcome, says: oneLine(found.says ?? '', MOST_WORDS) };
+      return { test: oneLine(found.test, MAX_TEXT_CHARS), outcome, says: oneLine(found.says ?? '', MAX_TEXT_CHARS) };
   }
   return null;
 }

@@ -9,13 +9,13 @@ export interface Group {
   readonly course: Exclude<Course, { kind: 'passing' }>;
 }
 
-const MOST_NAMES = 4;
+const MAX_NAMES = 4;
 
 /** Builds the finding for a group, including its evidence. */
 export function findingOf({ tests, course }: Group, commits: readonly Commit[]): Finding {
   const [first] = course.failed;
   const about = tests.length === 1 ? (tests[0] ?? '') : `${counted(tests.length, 'test')} that fail alike`;
-  const names = tests.length === 1 ? [] : few(tests, MOST_NAMES);
+  const names = tests.length === 1 ? [] : few(tests, MAX_NAMES);
   const why = course.kind === 'flaky' ? [course.why, describeFailures(course.failed)] : sinceWhen(course, commits);
   const says = first?.says ? [`it says: ${first.says}`] : [];
   return { kind: course.kind, about, because: [...names, ...why, ...says] };
@@ -24,7 +24,7 @@ export function findingOf({ tests, course }: Group, commits: readonly Commit[]):
 const describeFailures = (failed: readonly ResultWithRun[]): string =>
   `failed in ${few(
     failed.map(({ run }) => run.name),
-    MOST_NAMES,
+    MAX_NAMES,
   ).join(', ')}`;
 
 type Broken = Extract<Course, { kind: 'broken' | 'once' }>;
@@ -37,7 +37,7 @@ function sinceWhen({ failed, good }: Broken, commits: readonly Commit[]): readon
   if (good === null) return [runs, `on ${describeCommit(since, first.run.by, commits)}; none of the runs before passed`];
   if (good.run.commit === since) return [runs, `${short(since)} had passed before: no change of the code broke it`];
   const suspects = good.run.commit ? between(commits, good.run.commit, since) : null;
-  const others = suspects && suspects.length > 1 ? few(suspects.map(formatCommit), MOST_NAMES) : [];
+  const others = suspects && suspects.length > 1 ? few(suspects.map(formatCommit), MAX_NAMES) : [];
   return [
     runs,
     `since ${describeCommit(since, first.run.by, commits)}`,

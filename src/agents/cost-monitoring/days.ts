@@ -2,7 +2,7 @@ import { mean, type Series } from '../series/series.js';
 
 const DAY_MS = 86_400_000;
 /** Maximum number of days of history. Older days are irrelevant to the current baseline. */
-const MOST_DAYS = 400;
+const MAX_DAYS = 400;
 
 /** The daily costs (UTC) of one item, with no missing days. */
 export interface Costs {
@@ -20,7 +20,7 @@ export function byDay({ name, points, kind }: Series): Costs {
     days.set(day, [...(days.get(day) ?? []), value]);
   }
   const last = Math.max(...days.keys());
-  const first = Math.max(Math.min(...days.keys()), last - MOST_DAYS + 1);
+  const first = Math.max(Math.min(...days.keys()), last - MAX_DAYS + 1);
   const costOf = (values: readonly number[] = []) =>
     kind === 'level' ? mean(values) : values.reduce((sum, value) => sum + value, 0);
   return {

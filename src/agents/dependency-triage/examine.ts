@@ -142,7 +142,7 @@ function summaryOf({ reports, advisories, lock }: Read, cases: readonly Case[]):
   ].join(', ');
 }
 
-const MOST = 4;
+const MAX_LISTED = 4;
 
 function findingOf(one: Case): Finding {
   const { name, version, advisories, reach, chain, mend } = one;
@@ -155,7 +155,7 @@ function findingOf(one: Case): Finding {
     because: [
       ...few(
         advisories.map(({ id, title }) => `${id}: ${title}`),
-        MOST,
+        MAX_LISTED,
       ),
       `${where}${chain.length > 1 ? `: ${chain.join(' > ')}` : ''}`,
       mended,

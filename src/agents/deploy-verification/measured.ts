@@ -36,7 +36,7 @@ const Written = z.object({
  * Maximum number of series per objective. More means that the query did not aggregate, and the report would be
  * unreadable.
  */
-const MOST_SERIES = 20;
+const MAX_SERIES = 20;
 
 /**
  * Parses a measurement. Each series is named after its objective, because most PromQL expressions drop the metric name.
@@ -51,10 +51,10 @@ export function readMeasured(json: unknown): ReadMeasured | null {
   if (failure !== undefined) return { ...of, series: [], gap: failure };
   const series = readPrometheus(jsonOf(answer), objective.series) ?? [];
   if (series.length === 0) return { ...of, series, gap: 'Prometheus has no data for it' };
-  if (series.length <= MOST_SERIES) return { ...of, series };
+  if (series.length <= MAX_SERIES) return { ...of, series };
   return {
     ...of,
     series: [],
-    gap: `it is ${series.length} series: sum them up in its \`query\`, to at most ${MOST_SERIES}`,
+    gap: `it is ${series.length} series: sum them up in its \`query\`, to at most ${MAX_SERIES}`,
   };
 }

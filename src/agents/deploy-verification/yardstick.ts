@@ -8,7 +8,7 @@ import { readDeploy, readObjectives, writtenIn } from './deploy.js';
 /** Measurement window used when the input files define the objectives. */
 const USUAL_MS = 30 * 60_000;
 /** Maximum wait for measurements, in case the deploy is dated in the future or a clock is wrong. */
-const MOST_MS = 60 * 60_000;
+const MAX_WAIT_MS = 60 * 60_000;
 
 /**
  * Determines what to measure for a deploy. Objectives supplied with the deploy take precedence over those in
@@ -31,10 +31,10 @@ export function yardstickOf(
   const { afterMs, objectives, subject } = rule as DeployRule;
   return {
     from: instant(deploy.at - afterMs),
-    until: instant(Math.min(deploy.at + afterMs, now + MOST_MS)),
-    ...{ objectives: objectives.slice(0, MOST_OBJECTIVES), ...(subject !== undefined && { subject }) },
+    until: instant(Math.min(deploy.at + afterMs, now + MAX_WAIT_MS)),
+    ...{ objectives: objectives.slice(0, MAX_OBJECTIVES), ...(subject !== undefined && { subject }) },
   };
 }
 
 /** Maximum number of objectives. Each one costs a query. */
-const MOST_OBJECTIVES = 20;
+const MAX_OBJECTIVES = 20;

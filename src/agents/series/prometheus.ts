@@ -17,7 +17,7 @@ const Answer = z.object({
   }),
 });
 
-const MOST_NAME = 160;
+const MAX_NAME_LENGTH = 160;
 
 /** Matches counters by the Prometheus naming convention. Counters reset to 0 when a process restarts. */
 const COUNTER = /_(?:total|count|sum|bucket)$/;
@@ -38,7 +38,7 @@ export function readPrometheus(json: unknown, called?: string): readonly Series[
     const isCounter = COUNTER.test(metric.__name__ ?? '');
     const name = oneLine(
       seriesName(called === undefined ? metric : { ...metric, __name__: called }, 'value'),
-      MOST_NAME,
+      MAX_NAME_LENGTH,
     );
     return { name, points: isCounter ? increases(points) : points, kind: isCounter ? 'sum' : 'level' };
   });

@@ -33,24 +33,24 @@ export interface Finding {
   readonly because: readonly string[];
 }
 
-const MOST_FINDINGS = 40;
-const MOST_REASONS = 8;
-const MOST_STEPS = 40;
-const MOST_GAPS = 12;
+const MAX_FINDINGS = 40;
+const MAX_REASONS = 8;
+const MAX_STEPS = 40;
+const MAX_GAPS = 12;
 
 /** Truncates a report to the size that a ticket stores, with counts of the omitted entries. */
 export const bounded = (report: AgentReport): AgentReport => ({
   ...report,
   findings: [
     ...report.findings
-      .slice(0, MOST_FINDINGS)
-      .map((finding) => ({ ...finding, because: few(finding.because, MOST_REASONS) })),
-    ...(report.findings.length > MOST_FINDINGS
-      ? [{ kind: 'more', about: `${report.findings.length - MOST_FINDINGS} more findings`, because: [] }]
+      .slice(0, MAX_FINDINGS)
+      .map((finding) => ({ ...finding, because: few(finding.because, MAX_REASONS) })),
+    ...(report.findings.length > MAX_FINDINGS
+      ? [{ kind: 'more', about: `${report.findings.length - MAX_FINDINGS} more findings`, because: [] }]
       : []),
   ],
-  plan: few(report.plan, MOST_STEPS),
-  gaps: few(report.gaps, MOST_GAPS),
+  plan: few(report.plan, MAX_STEPS),
+  gaps: few(report.gaps, MAX_GAPS),
 });
 
 /** Truncates a list to `most` lines, the last of which counts the omitted ones. */

@@ -29,8 +29,8 @@ export function ownWords({ steps, by, title, effect, risk }: Amendment) {
     .map((step) => (step.kind === 'action' ? `${step.action} ${step.target}` : step.describe))
     .join(', ');
   return {
-    title: title ?? cut(words, MOST_CHARACTERS.title),
-    effect: effect ?? cut(words, MOST_CHARACTERS.effect),
+    title: title ?? cut(words, MAX_CHARACTERS.title),
+    effect: effect ?? cut(words, MAX_CHARACTERS.effect),
     risk: risk ?? `${by} names none`,
   };
 }
@@ -58,7 +58,7 @@ const MAX_STEPS = 8;
  * plan.
  */
 const MAX_BYTES = 16_000;
-const MOST_CHARACTERS = { title: 200, effect: 500, risk: 500 };
+const MAX_CHARACTERS = { title: 200, effect: 500, risk: 500 };
 
 /**
  * Validates the shape of an amendment, and returns `null` if it is valid. The policy engine decides whether its steps
@@ -74,7 +74,7 @@ function shapeFault(amendment: unknown): string | null {
   const { proposal, basisHash, by, note, steps, expiresAt, signature } = amendment;
   if (![proposal, basisHash, by, note].every(isText)) return 'need {proposal, basisHash, by, note, steps}';
   if (![expiresAt, signature].every(isTextIfAny)) return 'what is signed says so in expiresAt and signature';
-  for (const [name, most] of Object.entries(MOST_CHARACTERS)) {
+  for (const [name, most] of Object.entries(MAX_CHARACTERS)) {
     const text = amendment[name];
     if (!isTextIfAny(text) || String(text ?? '').length > most) return `the ${name} has at most ${most} characters`;
   }

@@ -7,4 +7,4 @@ export interface Patch {
 }
 
 /** Maximum patch size. The whole patch appears on the approval card and in workflow history. */
-export const MOST_PATCH_CHARACTERS = 8_000;
+export const MAX_PATCH_CHARACTERS = 8_000;

@@ -15,7 +15,7 @@ export interface Ceilings {
 }
 
 /** Maximum ceiling. Anything above a million dollars is treated as a mistake. */
-export const MOST_USD = 1e6;
+export const MAX_USD = 1e6;
 
 /** Returns an account's ceiling, or `null` if it has none of its own. */
 export function ceilingOf(scope: Scope, ceilings: Ceilings): Micros | null {
@@ -94,4 +94,4 @@ export function faultOfCeilings(given: unknown): string | null {
   return isPart ? null : '`warnAt` is a part above 0, at most 1';
 }
 
-const isUsd = (given: unknown): boolean => typeof given === 'number' && given >= 0 && given <= MOST_USD;
+const isUsd = (given: unknown): boolean => typeof given === 'number' && given >= 0 && given <= MAX_USD;

@@ -28,7 +28,7 @@ export const EXPIRY_MS = 20 * 60_000;
  * Size limits for each list. On overflow, the oldest entry moves from open to unknown, then to done, and is then
  * dropped.
  */
-const MOST = { open: 64, unknown: 32, done: 240, refused: 32 } as const;
+const MAX_ENTRIES = { open: 64, unknown: 32, done: 240, refused: 32 } as const;
 
 /**
  * Grants a reservation if its worst-case cost fits the month's, agent's and ticket's ceilings on top of what is spent
@@ -188,15 +188,15 @@ function warned(ledger: Ledger, touched: readonly Held[], now: Instant): Changed
 const bound = ({ ledger, notices }: Changed, now: Instant): Changed => ({ ledger: bounded(ledger, now), notices });
 
 function bounded(ledger: Ledger, now: Instant): Ledger {
-  const early = ledger.open.slice(0, -MOST.open).reduce(lose, ledger);
-  const final = early.unknown.slice(0, -MOST.unknown).map(({ id }) => id);
-  const unknown = early.unknown.slice(-MOST.unknown);
+  const early = ledger.open.slice(0, -MAX_ENTRIES.open).reduce(lose, ledger);
+  const final = early.unknown.slice(0, -MAX_ENTRIES.unknown).map(({ id }) => id);
+  const unknown = early.unknown.slice(-MAX_ENTRIES.unknown);
   const pinned = new Set([...early.open, ...unknown].map(({ ticket }) => ticket));
   return {
     ...early,
     unknown,
-    done: [...early.done, ...final].slice(-MOST.done),
-    refused: early.refused.slice(-MOST.refused),
+    done: [...early.done, ...final].slice(-MAX_ENTRIES.done),
+    refused: early.refused.slice(-MAX_ENTRIES.refused),
     books: pruneLedgerTotals(early.books, { now, pinned }),
   };
 }

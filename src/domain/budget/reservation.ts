@@ -51,7 +51,7 @@ const TICKET = /^(?=.{1,40}$)[a-z][a-z0-9-]*\/[1-9][0-9]*$/;
 export const AGENT_NAME = /^(?=.{1,40}$)[a-z][a-z0-9-]*$/;
 const MODEL = /^[\w.:@/-]{1,100}$/;
 /** Maximum amount. Anything above a million dollars is a caller error. */
-const MOST_MICROS = 1e12;
+const MAX_MICROS = 1e12;
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -88,4 +88,4 @@ export const isFields = (given: unknown): given is Fields =>
 const matches = (given: unknown, form: RegExp): boolean => typeof given === 'string' && form.test(given);
 
 const isMoney = (given: unknown): boolean =>
-  Number.isInteger(given) && Number(given) >= 0 && Number(given) <= MOST_MICROS;
+  Number.isInteger(given) && Number(given) >= 0 && Number(given) <= MAX_MICROS;

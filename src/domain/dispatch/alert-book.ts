@@ -29,19 +29,19 @@ export interface AlertNews {
 export const NO_ALERTS: AlertTracker = { firing: new Map(), told: new Set() };
 
 /** Maximum number of tracked alerts. Further alerts are dropped, but the sender repeats them while they fire. */
-export const MOST_FIRING = 20_000;
+export const MAX_FIRING = 20_000;
 /** Limits on individually reported alerts: per severity and node (or no node), and in total. */
-const MOST_ALIKE = 10;
+const MAX_REPORTED_PER_GROUP = 10;
 const MAX_REPORTED = 100;
 /** Maximum number of alert names in the summary of the remaining alerts. */
-const MOST_NAMES = 5;
+const MAX_NAMES = 5;
 
 /** Applies one report to the set of firing alerts. */
 export function takeAlerts(book: AlertTracker, { firing, over }: AlertReport): AlertTracker {
   const next = new Map(book.firing);
   for (const { key, violation } of firing) {
     const known = next.get(violation.fingerprint);
-    if (!known && next.size >= MOST_FIRING) continue;
+    if (!known && next.size >= MAX_FIRING) continue;
     const keys = known?.keys ?? [];
     next.set(violation.fingerprint, {
       violation: known?.violation ?? violation,
@@ -90,7 +90,7 @@ function shownOf({ firing }: AlertTracker): Map<string, Violation> {
     const kind = `${violation.severity} ${violation.target}`;
     const count = alike.get(kind) ?? 0;
     alike.set(kind, count + 1);
-    if (count < MOST_ALIKE && shown.size < MAX_REPORTED) shown.set(violation.fingerprint, violation);
+    if (count < MAX_REPORTED_PER_GROUP && shown.size < MAX_REPORTED) shown.set(violation.fingerprint, violation);
     else others.push(violation);
   }
   const line = lineOf(others);
@@ -106,8 +106,8 @@ function lineOf(others: readonly Violation[]): Violation | null {
   const names = new Map<string, number>();
   for (const { invariant } of others) names.set(invariant, (names.get(invariant) ?? 0) + 1);
   const most = [...names].sort(([, a], [, b]) => b - a);
-  const listed = most.slice(0, MOST_NAMES).map(([name, count]) => `${name.replace(/^alert:/, '')} (${count})`);
-  const more = most.length > MOST_NAMES ? [`${most.length - MOST_NAMES} more names`] : [];
+  const listed = most.slice(0, MAX_NAMES).map(([name, count]) => `${name.replace(/^alert:/, '')} (${count})`);
+  const more = most.length > MAX_NAMES ? [`${most.length - MAX_NAMES} more names`] : [];
   const invariant = `alert:${10 ** Math.floor(Math.log10(others.length))}-more`;
   const subject = first.fingerprint.slice(0, first.fingerprint.indexOf(':'));
   return {

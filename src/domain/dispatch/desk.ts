@@ -40,13 +40,13 @@ export interface PastFreeze extends Freeze {
   readonly signed?: boolean;
 }
 
-const MOST_PAST_FREEZES = 20;
+const MAX_PAST_FREEZES = 20;
 
 /** Lifts the freeze and records who lifted it, along with the original details and reason. */
 export function thaw(desk: DispatcherState, end: Pick<PastFreeze, 'endedBy' | 'endedAt' | 'signed'>): DispatcherState {
   const { frozen, pastFreezes = [] } = desk;
   if (!frozen) return desk;
-  return { ...desk, frozen: null, pastFreezes: [...pastFreezes, { ...frozen, ...end }].slice(-MOST_PAST_FREEZES) };
+  return { ...desk, frozen: null, pastFreezes: [...pastFreezes, { ...frozen, ...end }].slice(-MAX_PAST_FREEZES) };
 }
 
 /**

@@ -52,9 +52,9 @@ export interface MaintenanceRequest {
 
 /** Maximum window length. A longer window would be forgotten, along with any faults that it hides. */
 export const LONGEST_WINDOW_MS = 7 * 86_400_000;
-const MOST_OPEN = 50;
-const MOST_PAST = 20;
-const MOST_RECORDED = 50;
+const MAX_OPEN_WINDOWS = 50;
+const MAX_PAST_WINDOWS = 20;
+const MAX_RECORDED_VIOLATIONS = 50;
 
 /** Payload of the `endMaintenance` update. */
 export interface WindowEnd extends Said {
@@ -73,7 +73,7 @@ export function faultOfMaintenance(request: MaintenanceRequest, book: Maintenanc
   if (typeof by !== 'string' || typeof reason !== 'string') return 'need {target, forMs, by, reason}';
   if (!Number.isFinite(forMs) || forMs <= 0) return 'need a positive time';
   if (forMs > LONGEST_WINDOW_MS) return `a window has at most ${LONGEST_WINDOW_MS / 86_400_000} days`;
-  return book.open.length < MOST_OPEN ? null : `there are ${MOST_OPEN} windows already`;
+  return book.open.length < MAX_OPEN_WINDOWS ? null : `there are ${MAX_OPEN_WINDOWS} windows already`;
 }
 
 export function openWindow(
@@ -169,7 +169,7 @@ function record(
     .filter(({ fingerprint }) => !old.has(fingerprint))
     .map((violation) => ({ violation, firstAt: at, lastAt: at, isActive: true }));
   // Violations beyond the limit are not recorded, so they open tickets.
-  return [...again, ...added].slice(0, MOST_RECORDED);
+  return [...again, ...added].slice(0, MAX_RECORDED_VIOLATIONS);
 }
 
 /**
@@ -187,7 +187,7 @@ export function closeWindow(
   const until = between(now, window.until) > 0 ? now : window.until;
   const ended = { ...window, until, ...(by === undefined ? {} : { endedBy: by }) };
   return {
-    book: { ...book, open: book.open.filter((each) => each.id !== id), past: [...book.past, ended].slice(-MOST_PAST) },
+    book: { ...book, open: book.open.filter((each) => each.id !== id), past: [...book.past, ended].slice(-MAX_PAST_WINDOWS) },
     left: window.recorded.flatMap(({ isActive, violation }) => (isActive ? [violation] : [])),
   };
 }

@@ -30,7 +30,7 @@ function standing(h: Hypothesis): string {
 const evidenceList = (list: readonly EvidenceId[]): string => (list.length > 0 ? list.join(' ') : '-');
 
 /** Maximum number of confidence values on one line. */
-const MOST_VALUES = 4;
+const MAX_VALUES = 4;
 
 /**
  * Formats each change in confidence, such as `0.30 → 0.60 → 0.95`. A long history shows only the first value and the
@@ -38,7 +38,7 @@ const MOST_VALUES = 4;
  */
 export function confidenceHistory({ confidence }: Hypothesis): string {
   const values = confidence.map(({ value }) => value.toFixed(2)).filter((value, i, all) => value !== all[i - 1]);
-  const shown = values.length <= MOST_VALUES ? values : [...values.slice(0, 1), '…', ...values.slice(1 - MOST_VALUES)];
+  const shown = values.length <= MAX_VALUES ? values : [...values.slice(0, 1), '…', ...values.slice(1 - MAX_VALUES)];
   return shown.join(' → ');
 }
 

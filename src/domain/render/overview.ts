@@ -15,7 +15,7 @@ import { listSymptoms, withAge } from './symptom-lines.js';
 import { formatUtcTime } from './tell-time.js';
 
 /** Maximum number of lines per section. The rest are only counted. */
-const MOST = 3;
+const MAX_SECTION_LINES = 3;
 
 /**
  * Summarises a ticket for someone who has just been paged: what is wrong and since when, the reasoning, and what is
@@ -26,7 +26,7 @@ export function overview(ticket: Ticket, now?: Instant): readonly Section[] {
   if (ticket.errand) return buildAgentRunOverview(ticket);
   const sections: readonly Section[] = [
     ['needs you', whyPerson(ticket)],
-    ['known', ticket.memory ? memoryLines(ticket.memory).slice(0, MOST) : []],
+    ['known', ticket.memory ? memoryLines(ticket.memory).slice(0, MAX_SECTION_LINES) : []],
     ['wrong', listSymptoms(ticket, now)],
     ['cluster', lastState(ticket, now)],
     ['cause', cause(ticket, now)],
@@ -62,8 +62,8 @@ export const inColumns = (sections: readonly Section[]): string[] =>
   sections.flatMap(([name, lines]) => lines.map((line, i) => `${(i === 0 ? name : '').padEnd(9)} ${line}`));
 
 function few(lines: readonly string[]): readonly string[] {
-  const more = lines.length - MOST;
-  return more > 0 ? [`${more} earlier`, ...lines.slice(-MOST)] : lines;
+  const more = lines.length - MAX_SECTION_LINES;
+  return more > 0 ? [`${more} earlier`, ...lines.slice(-MAX_SECTION_LINES)] : lines;
 }
 
 /** Returns the reason for the escalation, which is the first line of the handoff summary. */
@@ -115,7 +115,7 @@ const tried = ({ proposals }: Ticket): readonly string[] =>
 
 function plan({ proposal, ruling, need, approvals = [], expiresAt, changes = [] }: Pending, now?: Instant): Section[] {
   const { number, title, by, steps, effect, risk } = proposal;
-  const calls = steps.slice(0, MOST).map(({ call }) => describeCall(call));
+  const calls = steps.slice(0, MAX_SECTION_LINES).map(({ call }) => describeCall(call));
   const more = steps.length - calls.length;
   const given = approvals.map((approval) => `; yes by ${approval.by}, until ${formatUtcTime(approval.expiresAt, now)}`);
   return [

@@ -63,13 +63,13 @@ export function evaluateVerification(samples: readonly ProofSample[], rule: Proo
     return { result: 'healthy', inRow: row.length, reason: `healthy ${row.length} of ${rule.samples}; cause gone` };
   const latest = samples.at(-1);
   const reason = latest?.reason ?? 'no sample yet';
-  const goesOn = rule.letsRowEnd === true && row.length > 0 && elapsedMs < MOST_DEADLINES * rule.deadlineMs;
+  const goesOn = rule.letsRowEnd === true && row.length > 0 && elapsedMs < MAX_DEADLINE_FACTOR * rule.deadlineMs;
   if (elapsedMs < rule.deadlineMs || goesOn) return { result: 'open', inRow: row.length, reason };
   return { result: atDeadline(latest), inRow: row.length, reason };
 }
 
 /** Hard limit, as a multiple of the deadline, so that late samples cannot extend a streak forever. */
-const MOST_DEADLINES = 2;
+const MAX_DEADLINE_FACTOR = 2;
 
 function goodTail(samples: readonly ProofSample[]): readonly ProofSample[] {
   const told = samples.filter(({ late }) => !late);

@@ -13,8 +13,8 @@ export interface Project {
   readonly sha256: string;
 }
 
-const MOST_FILES = 2_000;
-const MOST_BYTES = 32 * 1024 * 1024;
+const MAX_FILES = 2_000;
+const MAX_BYTES = 32 * 1024 * 1024;
 /** Version control and tooling folders, from which nothing is loaded. */
 const SKIPPED = /^(\.git|\.github|\.venv|node_modules|__pycache__)$/;
 
@@ -36,9 +36,9 @@ export async function readProject(folder: string): Promise<Project> {
       else if (!found.isFile()) refuse(`${relative(folder, path)} is a link or a device: a copy of it belongs there`);
       else {
         bytes += found.size;
-        if (files.size >= MOST_FILES || bytes > MOST_BYTES)
+        if (files.size >= MAX_FILES || bytes > MAX_BYTES)
           refuse(
-            `it has more than ${MOST_FILES} files or ${MOST_BYTES / 1024 ** 2} MiB: give the play a folder of its own`,
+            `it has more than ${MAX_FILES} files or ${MAX_BYTES / 1024 ** 2} MiB: give the play a folder of its own`,
           );
         const file = relative(folder, path).split(sep).join('/');
         const content = await readFile(path);

@@ -18,7 +18,7 @@ export function awkReads(program: string): Finding {
 }
 
 /** Maximum number of iterations across all loops in a program. */
-const MOST_ROUNDS = 1_000_000;
+const MAX_ITERATIONS = 1_000_000;
 
 const WORD = /^[A-Za-z_]\w*/;
 const BEFORE_EXPRESSION = /^(print|printf|return|in|else|exit|delete)$/;
@@ -86,7 +86,7 @@ function ends(code: string): boolean {
   if (/\b(while|do)\b/.test(code) || code.split(/[;{}\n]/).some(doubles)) return false;
   const counted = [...code.matchAll(COUNTS)];
   const rounds = counted.reduce((product, [, , bound]) => product * (Number(bound) || 1), 1);
-  if (rounds > MOST_ROUNDS || (counted.length > 0 && /=\s*\w+[ \t]+\w/.test(code))) return false;
+  if (rounds > MAX_ITERATIONS || (counted.length > 0 && /=\s*\w+[ \t]+\w/.test(code))) return false;
   const rest = code.replace(COUNTS, '').replace(/\bfor\s*\(\s*\w+\s+in\s+\w+\s*\)/g, '');
   if (/\bfor\b/.test(rest)) return false;
   const fixed = counted.flatMap(([, variable = '', bound = '']) =>

@@ -1,7 +1,7 @@
 import type * as bash from 'unbash';
 
 /** Maximum number of words that a brace expansion may produce. */
-const MOST_WORDS = 1_000;
+const MAX_WORDS = 1_000;
 
 /**
  * Returns the reason that a loop or brace expansion may not terminate or may exhaust memory, or `null` if there is
@@ -14,7 +14,7 @@ export function mayNotEnd(node: bash.SyntaxNode): string | null {
     case 'While':
       return readsEachLine(node) ? null : `nothing says that \`${node.kind}\` ends`;
     case 'Word':
-      return wordsOf(node.text) > MOST_WORDS ? `\`${node.text}\` becomes more than ${MOST_WORDS} words` : null;
+      return wordsOf(node.text) > MAX_WORDS ? `\`${node.text}\` becomes more than ${MAX_WORDS} words` : null;
     default:
       return null;
   }

@@ -7,7 +7,7 @@ export type Known = ReadonlyMap<string, string>;
 const PLAIN = /^[\w@%+=:,./-]+$/;
 
 /** Maximum number of expansions to list. A person would not review more than this individually. */
-export const MOST_EXPANSIONS = 64;
+export const MAX_EXPANSIONS = 64;
 
 /** Expands braces and known variables in a word as bash would. Returns `null` if the result is decided at run time. */
 export function expand(word: bash.Word, known: Known): readonly string[] | null {
@@ -15,7 +15,7 @@ export function expand(word: bash.Word, known: Known): readonly string[] | null 
   let made: readonly string[] = [''];
   for (const part of word.parts ?? [{ type: 'Literal', value: word.value, text: word.text } as bash.LiteralPart]) {
     const texts = textsOf(part, known);
-    if (!texts || texts.length * made.length > MOST_EXPANSIONS) return null;
+    if (!texts || texts.length * made.length > MAX_EXPANSIONS) return null;
     made = made.flatMap((before) => texts.map((text) => before + text));
   }
   return made;
@@ -59,6 +59,6 @@ function itemsOf(inner: string): readonly string[] | null {
 
 function numbersBetween(from: number, to: number): readonly string[] | null {
   const count = Math.abs(to - from) + 1;
-  if (count > MOST_EXPANSIONS) return null;
+  if (count > MAX_EXPANSIONS) return null;
   return Array.from({ length: count }, (_, index) => String(from < to ? from + index : from - index));
 }

@@ -1,6 +1,6 @@
 import type * as bash from 'unbash';
 import { forEachChild } from 'unbash';
-import { expand, type Known, MOST_EXPANSIONS } from './expand.js';
+import { expand, type Known, MAX_EXPANSIONS } from './expand.js';
 import { isProcesses, readWord } from './words.js';
 
 /**
@@ -14,7 +14,7 @@ export function roundsOf(loop: bash.For, script: bash.SyntaxNode, known: Known):
   // Upper-case names may be special shell variables, such as RANDOM.
   if (!loop.wordlist?.length || !/^[a-z][a-z0-9_]*$/.test(name)) return null;
   const values = loop.wordlist.map((word) => expand(word, known));
-  if (!values.every((texts) => texts !== null) || values.flat().length > MOST_EXPANSIONS) return null;
+  if (!values.every((texts) => texts !== null) || values.flat().length > MAX_EXPANSIONS) return null;
   if (some(script, (node) => changes(node, name)) || some(loop.body, (node) => loopsOver(node, name))) return null;
   return values.flat().map((value) => new Map([...known, [name, value]]));
 }

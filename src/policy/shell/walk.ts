@@ -9,7 +9,7 @@ import { checkConstruct } from './constructs.js';
 import { checkDialect, type Shell } from './dialect.js';
 import { mayNotEnd, timesOf } from './endless.js';
 import { ownVariables, findRevealedVariable } from './environment.js';
-import { expand, type Known, MOST_EXPANSIONS } from './expand.js';
+import { expand, type Known, MAX_EXPANSIONS } from './expand.js';
 import { folderBehind } from './folder.js';
 import { patternOf, roundsOf } from './rounds.js';
 import { checkText, type Refusal } from './text.js';
@@ -133,7 +133,7 @@ const textOf = (node: bash.SyntaxNode): string =>
 /** Unrolls a loop if all its iterations are known and there are few enough for a person to review. */
 function writtenOut(loop: bash.For, { isShared, script, known, rounds: times }: Place): readonly Known[] | null {
   const rounds = isShared ? null : roundsOf(loop, script, known);
-  return rounds && times * rounds.length <= MOST_EXPANSIONS ? rounds : null;
+  return rounds && times * rounds.length <= MAX_EXPANSIONS ? rounds : null;
 }
 
 const isSubstitution = ({ type }: bash.SyntaxNode): boolean =>

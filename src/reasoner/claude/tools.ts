@@ -1,7 +1,7 @@
 import { transformJSONSchema } from '@anthropic-ai/sdk/lib/transform-json-schema';
 import type { Tool } from '@anthropic-ai/sdk/resources/messages';
 import * as z from 'zod';
-import { MOST_PATCH_CHARACTERS } from '../../domain/approval/patch.js';
+import { MAX_PATCH_CHARACTERS } from '../../domain/approval/patch.js';
 import type { StepDraft } from '../../domain/approval/proposal.js';
 import type { HypothesisUpdate } from '../../domain/diagnosis/hypothesis.js';
 import { MAX_CALLS_PER_QUERY, MAX_WAIT_MS, type NextStep } from '../../domain/diagnosis/next-step.js';
@@ -62,7 +62,7 @@ export function createToolbox(catalogue: Catalogue): Toolbox {
 }
 
 /** Maximum number of locations listed for one validation error. */
-const MOST_PLACES = 3;
+const MAX_ERROR_PATHS = 3;
 
 /** Lists each distinct validation error once, with its locations, because many updates often share the same mistake. */
 function faultsIn({ issues }: z.ZodError): string {
@@ -70,8 +70,8 @@ function faultsIn({ issues }: z.ZodError): string {
   for (const { message, path } of issues) places.set(message, [...(places.get(message) ?? []), z.core.toDotPath(path)]);
   return [...places]
     .map(([message, at]) => {
-      const more = at.length > MOST_PLACES ? ` and ${at.length - MOST_PLACES} more` : '';
-      return `${message} (at ${at.slice(0, MOST_PLACES).join(', ') || 'the top'}${more})`;
+      const more = at.length > MAX_ERROR_PATHS ? ` and ${at.length - MAX_ERROR_PATHS} more` : '';
+      return `${message} (at ${at.slice(0, MAX_ERROR_PATHS).join(', ') || 'the top'}${more})`;
     })
     .join('; ');
 }
@@ -127,7 +127,7 @@ function specsOf(catalogue: Catalogue) {
       kind: z.literal('patch'),
       describe: Line,
       revision: z.string().regex(/^[0-9a-f]{7,64}$/),
-      diff: z.string().min(1).max(MOST_PATCH_CHARACTERS),
+      diff: z.string().min(1).max(MAX_PATCH_CHARACTERS),
       target: Target,
     })
     .describe('a change of the source, as `git diff` prints it, for the revision that runs; the only step of its plan');

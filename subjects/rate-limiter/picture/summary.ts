@@ -4,7 +4,7 @@ import { statusWords } from '../../shared/processes/status.js';
 import type { LimiterNode, LimiterState } from '../picture.js';
 import { answering, changedLimits, changeWords, isCacheFull, isClockOff, statusOf } from './look-up.js';
 
-const MOST_LINES = 12;
+const MAX_LINES = 12;
 
 /** Summarises the limiter first, then the Redis behind it. */
 export function summaryOf(picture: LimiterState): readonly string[] {
@@ -22,7 +22,7 @@ export function summaryOf(picture: LimiterState): readonly string[] {
       .filter(({ said }) => isClockOff(said))
       .map(({ name, said }) => `the clock of ${name} is ${said.clockAheadMs} ms ahead`),
   ];
-  return [...lines, ...ofRedis(redis)].slice(0, MOST_LINES);
+  return [...lines, ...ofRedis(redis)].slice(0, MAX_LINES);
 }
 
 function silentWords({ name, status, witness }: LimiterNode): string {

@@ -22,14 +22,14 @@ export interface Roster {
 /** Maximum number of discovery rounds. Sentinels report servers, which report further servers. */
 const ROUNDS = 4;
 /** Maximum number of nodes. A larger deployment cannot be polled every few seconds. */
-const MOST_NODES = 1_000;
+const MAX_NODES = 1_000;
 /** A server is considered decommissioned once it has been unresponsive for this long and no node reports it. */
 const FORGOTTEN_AFTER_MS = 24 * 3_600_000;
 
 export function createRoster({ given, kept, watch, clock }: RosterOptions): Roster {
   const nodes = new Map<string, Node>();
   const meet = (address: string) => {
-    if (nodes.has(address) || nodes.size >= MOST_NODES || !/^\S+:\d+$/.test(address)) return;
+    if (nodes.has(address) || nodes.size >= MAX_NODES || !/^\S+:\d+$/.test(address)) return;
     nodes.set(address, watch(kept.find((one) => one.address === address) ?? stranger(address)));
   };
   for (const address of [...given, ...kept.map((one) => one.address)]) meet(address);

@@ -8,7 +8,7 @@ import { doesAnswer, isSilent, lastInfo, primariesOf, serversOf, setsIn, watched
 import { refusalOf } from './refusals.js';
 import { bytesWords } from './words.js';
 
-const MOST_LINES = 12;
+const MAX_LINES = 12;
 
 /** Summarises the state in at most 12 lines: how many nodes respond, any problems, then each set's roles and data. */
 export function summaryOf(picture: RedisState): readonly string[] {
@@ -26,7 +26,7 @@ export function summaryOf(picture: RedisState): readonly string[] {
     all.map((change) => `${name}: ${change.name} is \`${change.now}\` since ${change.at}, and was \`${change.was}\``),
   );
   const all = [...lines, ...changes];
-  return all.length <= MOST_LINES ? all : [...all.slice(0, MOST_LINES - 1), `and ${all.length - MOST_LINES + 1} more`];
+  return all.length <= MAX_LINES ? all : [...all.slice(0, MAX_LINES - 1), `and ${all.length - MAX_LINES + 1} more`];
 }
 
 /** Builds the first summary line, for example `2 of 3 servers answer, 3 of 3 Sentinels; redis 7.4.7`. */

@@ -73,7 +73,7 @@ export function listReplicationCandidates(name: Target, picture: RedisState): re
       assess(facts) {
         const assessed = resyncs.assess(facts);
         const said = logOf(facts, name).value?.lines.findLast((line) => /can't|error|fail|closed/i.test(line));
-        return said ? { ...assessed, because: `${assessed.because}; its log: ${said.slice(0, MOST_SAID)}` } : assessed;
+        return said ? { ...assessed, because: `${assessed.because}; its log: ${said.slice(0, MAX_MESSAGE_CHARS)}` } : assessed;
       },
     },
     ofServer({ cause: 'replica-cut-off', target: name, section: 'replication' }, ({ info, lately }) => {
@@ -85,7 +85,7 @@ export function listReplicationCandidates(name: Target, picture: RedisState): re
   ];
 }
 
-const MOST_SAID = 200;
+const MAX_MESSAGE_CHARS = 200;
 
 interface Sign {
   readonly isSo: boolean;

@@ -27,7 +27,7 @@ export interface RoundTrip {
 export const ROUND_TRIPS_COMMAND = 'ss -HOtin state connected exclude time-wait | head -n 300';
 
 /** Maximum number of problem peers stored per host in the cluster state. */
-const MOST = 8;
+const MAX_PROBLEM_PEERS = 8;
 const SLOW_MS = 20;
 const TIMES_OTHERS = 3;
 
@@ -57,7 +57,7 @@ export function roundTripsIn(output: string): RoundTrips | null {
   return {
     medianMs,
     resending: Math.round((100 * resending) / all.length) / 100,
-    worst: all.filter(isInTrouble).sort(byTrouble).slice(0, MOST),
+    worst: all.filter(isInTrouble).sort(byTrouble).slice(0, MAX_PROBLEM_PEERS),
   };
 }
 

@@ -20,13 +20,13 @@ export const DROP_IN_SETTINGS_COMMAND = `find ${FOLDERS.join(' ')} -path '*.serv
 
 /** Matches only paths without shell metacharacters, because the path is put into a command unquoted. */
 const FILE = /^(\/(?:etc|run)\/systemd\/system\/([\w@.-]+)\.service\.d\/[\w@.-]+\.conf)$/gm;
-const MOST_LINES = 5;
+const MAX_LINES = 5;
 
 /** Parses the output of `ASK_SETTINGS`. */
 export const settingsIn = (output: string): readonly ChangedSetting[] =>
   [...output.matchAll(FILE)].map(([, path = '', unit = '']) => {
     const own = output.split('\n').filter((line) => line.startsWith(`${path}:`));
-    return { unit, path, lines: own.slice(0, MOST_LINES).map((line) => line.slice(path.length + 1).trim()) };
+    return { unit, path, lines: own.slice(0, MAX_LINES).map((line) => line.slice(path.length + 1).trim()) };
   });
 
 export const RELOAD = 'systemctl daemon-reload';

@@ -34,7 +34,7 @@ const LISTED_WITHIN_MS = 3_000;
  * Maximum number of regions in one response. PD does not paginate region checks or the regions of a store. Transferring
  * 10,000 regions (5 MB) takes 0.3 s, so at this limit a policy decision still takes under a second.
  */
-const MOST_IN_ONE_ANSWER = 20_000;
+const MAX_REGIONS_PER_RESPONSE = 20_000;
 
 /**
  * Fetches as much region placement as a policy decision needs. A large cluster is not listed in full:
@@ -104,7 +104,7 @@ async function allButAmiss(look: RegionListingQuery, { stores }: PdStores): Prom
     // PD's pending-peer list also includes replicas that are being moved.
     const pending = stores.reduce((sum, { status }) => sum + status.pending_peer_count, 0);
     const length = Math.max(found.value, kind === 'pendingPeer' ? pending : 0);
-    if (length > MOST_IN_ONE_ANSWER)
+    if (length > MAX_REGIONS_PER_RESPONSE)
       return gap(`${NOT_AVAILABLE}${length} of ${factOf(total)} regions have a peer amiss: too many to be listed`, {
         at: total.observedAt,
         source: total.source,
@@ -122,7 +122,7 @@ async function allButAmiss(look: RegionListingQuery, { stores }: PdStores): Prom
 
 /** Lists the regions of the one store that is not Up. Taking that store out of service affects no other regions. */
 async function regionsOf({ store, status }: PdStoreEntry, { reader, signal }: RegionListingQuery): Promise<Reading<HeldRegions>> {
-  if (status.region_count > MOST_IN_ONE_ANSWER) {
+  if (status.region_count > MAX_REGIONS_PER_RESPONSE) {
     const why = `the ${status.region_count} regions of store ${store.id}, which is ${store.state_name}, are too many`;
     return gap(`${NOT_AVAILABLE}${why}`, { at: instant(reader.clock()), source: 'pd' });
   }

@@ -102,7 +102,7 @@ function amissIn(told: Reading<Amiss>): AmissRegions {
   };
 }
 
-const MOST_TRIES = 3;
+const MAX_ATTEMPTS = 3;
 /** Status codes that a proxy returns when it does not expose `/metrics`. */
 const BLOCKED = [401, 403, 404];
 
@@ -110,7 +110,7 @@ const BLOCKED = [401, 403, 404];
 function createLeaderMetrics({ pd, clock }: PdReader, doors: readonly string[]) {
   let toldBy: string | null = null;
   return async (leader: string | null, signal?: AbortSignal): Promise<Reading<Amiss>> => {
-    const order = [...new Set([toldBy, leader, ...doors].filter((node) => node !== null))].slice(0, MOST_TRIES);
+    const order = [...new Set([toldBy, leader, ...doors].filter((node) => node !== null))].slice(0, MAX_ATTEMPTS);
     let refusals = 0;
     for (const node of order) {
       const outcome = await pd.askMember(node, { method: 'GET', path: '/metrics', signal });

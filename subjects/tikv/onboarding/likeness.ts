@@ -13,7 +13,7 @@ import type { TikvSettings } from '../settings.js';
 const { requestMs } = PROFILES.real.watch;
 
 /** Maximum lab size, since a lab runs on one machine. */
-const MOST = { pds: 5, stores: 8 };
+const MAX_LAB_SIZE = { pds: 5, stores: 8 };
 
 const Scalar = z.union([z.string(), z.number()]);
 const configSchema = z.object({
@@ -41,7 +41,7 @@ export async function likenessOf(
   );
   const stores = inventory.stores.filter(({ engine }) => engine === undefined);
   return {
-    shape: { pds: Math.min(MOST.pds, inventory.pd.length), stores: Math.min(MOST.stores, stores.length) },
+    shape: { pds: Math.min(MAX_LAB_SIZE.pds, inventory.pd.length), stores: Math.min(MAX_LAB_SIZE.stores, stores.length) },
     versions: { pd: versions.pd, tikv: versions.stores },
     settings: { ...replication, ...settingsIn(schedule) },
   };

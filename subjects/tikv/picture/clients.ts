@@ -29,7 +29,7 @@ export const isFailing = ({ served, failed }: ServedRequests): boolean =>
 const isSlow = (now: number | null, usual: number | null, fromMs: number): boolean =>
   now !== null && now >= fromMs && now >= TIMES_USUAL * (usual ?? now);
 
-const MOST_STORES = 6;
+const MAX_STORES_SHOWN = 6;
 
 /**
  * Summarizes the client metrics, for example `clients: tikv-2 4 of 50 fail, p99 900 ms (usually 0, 14 ms); other stores
@@ -45,7 +45,7 @@ export function clientsLine({ vitals: { clients } }: TikvState): string | null {
   const failed = others.reduce((sum, [, { now }]) => sum + now.failed, 0);
   const rest =
     others.length === 0 ? [] : [`${troubled.length > 0 ? 'other' : 'all'} stores ${failed} fail, p99 ${p99} ms`];
-  return `clients: ${[...troubled.slice(0, MOST_STORES).map(([name, served]) => storeWords(name, served)), ...rest].join('; ')}`;
+  return `clients: ${[...troubled.slice(0, MAX_STORES_SHOWN).map(([name, served]) => storeWords(name, served)), ...rest].join('; ')}`;
 }
 
 function storeWords(name: string, { now, usual }: ServedByStore): string {

@@ -13,14 +13,14 @@ import { isDrained } from './trends.js';
 import { reachWords, regionsHave } from './words.js';
 
 /** Stores that are spelled out; a cluster with more troubles has one trouble above them. */
-const MOST_STORES = 6;
+const MAX_STORES_SHOWN = 6;
 
 /** Summarises the cluster state in a few lines. The first is the headline. */
 export function summaryOf(picture: TikvState): readonly string[] {
   const troubled = picture.vitals.stores.filter((store) => !isInOrder(picture, store) && !isOnlyUntold(picture, store));
   return [
     headline(picture),
-    ...troubled.slice(0, MOST_STORES).map((store) => storeLine(picture, store)),
+    ...troubled.slice(0, MAX_STORES_SHOWN).map((store) => storeLine(picture, store)),
     pdLine(picture),
     regionsLine(picture),
     leadersLine(picture),
@@ -135,7 +135,7 @@ function leadersLine(picture: TikvState): string {
   const alike = sharing(usual) >= ALIKE ? usual : null;
   const named = counts.filter(({ count }) => count !== alike).map(({ name, count }) => `${name} ${count}`);
   const rest = `${alike} each on ${sharing(usual)} ${named.length === 0 ? 'stores' : 'others'}`;
-  return `leaders: ${[...named.slice(0, 2 * MOST_STORES), ...(alike === null ? [] : [rest])].join(', ')}`;
+  return `leaders: ${[...named.slice(0, 2 * MAX_STORES_SHOWN), ...(alike === null ? [] : [rest])].join(', ')}`;
 }
 
 function probeLine(picture: TikvState): string {
@@ -153,7 +153,7 @@ function probeLine(picture: TikvState): string {
 function closedLine({ vitals: { stores } }: TikvState): readonly string[] {
   const closed = stores.filter(({ reach }) => isUnavailable(reach)).length;
   const hidden = stores.filter(({ witness }) => isUnavailable(witness)).map(({ name }) => name);
-  const some = hidden.length < stores.length ? ` of ${hidden.slice(0, 2 * MOST_STORES).join(', ')}` : '';
+  const some = hidden.length < stores.length ? ` of ${hidden.slice(0, 2 * MAX_STORES_SHOWN).join(', ')}` : '';
   const words = [
     ...(hidden.length > 0 ? [`hosts: not available, nobody can be asked about processes${some}`] : []),
     ...(closed > 0 ? [`status ports not available: ${closed} of ${stores.length}`] : []),
@@ -173,7 +173,7 @@ function signsLine(picture: TikvState): readonly string[] {
   const orders = [...added, ...(brakesIn(picture) ?? []).map(brakeWords)];
   const versions = mixedVersions(picture);
   const words = [
-    ...(rises.length > 0 ? [`scores that rose: ${rises.slice(0, MOST_RISES).map(riseWords).join(', ')}`] : []),
+    ...(rises.length > 0 ? [`scores that rose: ${rises.slice(0, MAX_RISES_SHOWN).map(riseWords).join(', ')}`] : []),
     ...drained,
     ...(orders.length > 0 ? [`PD is told: ${orders.join(', ')}`] : []),
     ...(versions.length > 0
@@ -184,7 +184,7 @@ function signsLine(picture: TikvState): readonly string[] {
 }
 
 /** A pair of stores has two, one store and all others a few more. */
-const MOST_RISES = 6;
+const MAX_RISES_SHOWN = 6;
 
 const riseWords = ({ kind, reporter, about, from, to }: ScoreRise): string =>
   kind === 'store' ? `slow_score of ${about} ${from} to ${to}` : `${reporter} about ${about} ${from} to ${to}`;

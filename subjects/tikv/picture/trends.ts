@@ -98,7 +98,7 @@ const byWeight = (a: Weighed, b: Weighed): number =>
   b.to.length - a.to.length || Number(a.blamedAt > b.blamedAt) - Number(a.blamedAt < b.blamedAt);
 
 /** The store that most others find slow, when at least two do: in its trouble they look slow to it, too. */
-export function mostBlamed(picture: TikvState): Target | null {
+export function findMostBlamedStore(picture: TikvState): Target | null {
   const blamed = picture.vitals.stores.map(({ name }) => {
     const trouble = networkTroubleOf(picture, name);
     return { name, count: trouble.known && trouble.value.isSlow ? trouble.value.about.length : 0 };

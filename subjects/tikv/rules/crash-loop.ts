@@ -20,13 +20,13 @@ export function lastWords(facts: TikvFacts, node: Target): ReportedFact<string> 
   const said = line === undefined ? undefined : (MESSAGE.exec(line)?.[1] ?? line);
   return said === undefined
     ? { value: null, id: log.id, why: 'its log tells no error' }
-    : { value: said.slice(0, MOST_SAID), id: log.id, why: '' };
+    : { value: said.slice(0, MAX_MESSAGE_CHARS), id: log.id, why: '' };
 }
 
 /** `[time] [LEVEL] [source] ["message"] ...`; PD and TiKV leave the quotes of a single word out. */
 const MESSAGE = /\[(?:FATAL|ERROR)\] \[[^\]]*\] \[("(?:[^"\\]|\\.)*"|[^\]]*)\]/;
 
-const MOST_SAID = 200;
+const MAX_MESSAGE_CHARS = 200;
 
 /** Started again it would only die again: a person has to change what ends it. */
 export function crashLoop(node: Target, picture: TikvState): CandidateCause<TikvState> {

@@ -89,7 +89,7 @@ const WORDS: Readonly<
   },
 };
 
-const MOST_FILES = 3;
+const MAX_FILES_SHOWN = 3;
 const MAX_OBSTACLES_SHOWN = 3;
 
 interface Place {
@@ -122,7 +122,7 @@ function buildHostFaultCandidate(kind: ObstacleKind, { store, node, picture, loo
         return refuted(`no ${what} on ${node} harms its traffic with other members`, { against: ids });
       }
       const owner = origin && facts.answer(origin);
-      const files = owner?.evidence.exit === 0 ? owner.body.trim().split('\n').slice(0, MOST_FILES) : [];
+      const files = owner?.evidence.exit === 0 ? owner.body.trim().split('\n').slice(0, MAX_FILES_SHOWN) : [];
       const by = files.length > 0 ? `; ${files.join(', ')} may put it back` : '';
       const because = describeObstacles(kind, now) + by;
       return supported(0.97, because, { for: [...ids, by === '' ? null : (owner?.evidence.id ?? null)] });

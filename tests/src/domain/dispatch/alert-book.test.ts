@@ -5,7 +5,7 @@ import { type Alert, sortAlerts } from '../../../../src/domain/dispatch/alert.js
 import {
   type AlertTracker,
   isCount,
-  MOST_FIRING,
+  MAX_FIRING,
   NO_ALERTS,
   newsOf,
   takeAlerts,
@@ -67,9 +67,9 @@ describe('the book of alerts', () => {
   });
 
   it('is bounded, and empty when all is over', () => {
-    const full = told(NO_ALERTS, storm(MOST_FIRING + 5_000));
-    expect(full.told.firing.size).toBe(MOST_FIRING);
-    const { news, told: empty } = told(full.told, storm(MOST_FIRING + 5_000, 'resolved'));
+    const full = told(NO_ALERTS, storm(MAX_FIRING + 5_000));
+    expect(full.told.firing.size).toBe(MAX_FIRING);
+    const { news, told: empty } = told(full.told, storm(MAX_FIRING + 5_000, 'resolved'));
     expect([empty.firing.size, empty.told.size]).toEqual([0, 0]);
     expect(news.active).toEqual([]);
   });
