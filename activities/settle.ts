@@ -62,7 +62,7 @@ async function onHost({ deps, room, key, look, host: name }: OnHost): Promise<Fo
   return {
     entry: entry.state === 'started' ? (entry.running ? 'running' : 'finished') : entry.state,
     exit: entry.state === 'finished' ? entry.outcome.exitCode : null,
-    says: words(entry),
+    says: describeJournalEntry(entry),
   };
 }
 
@@ -104,7 +104,7 @@ function byItsEnd({ entry, exit }: Found): CheckVerdict {
     : { verdict: 'no', reason: 'so it is not done' };
 }
 
-function words(entry: JournalEntry): string {
+function describeJournalEntry(entry: JournalEntry): string {
   switch (entry.state) {
     case 'none':
       return 'it never started';

@@ -32,7 +32,7 @@ export interface LabType {
   connect(dir: string): Lab;
   /** Stops the lab in a folder, whichever process started it. Its data is kept. */
   end(dir: string): Promise<'ended' | 'not-running'>;
-  describe(dir: string): LabWords;
+  describe(dir: string): LabDescription;
   /**
    * Downloads any missing programs that the nodes need. A lab also does this itself, but cannot report progress.
    * Omitted if no programs are needed.
@@ -113,7 +113,7 @@ export interface LaunchedMachines {
   readonly login: string;
 }
 
-export interface LabWords {
+export interface LabDescription {
   /** The lab's components, such as `3 PD` and `4 stores`. */
   readonly parts: readonly string[];
   /** How real it is: `stand-in`, or the name of a real program. */

@@ -16,7 +16,7 @@ import { openRunOf } from '../client/open-run.js';
 import { contentFiles } from '../config/content.js';
 import { decoded, scriptOf } from '../replay/whatif/script.js';
 import { EXIT } from './exit-codes.js';
-import { runningWords } from './record.js';
+import { describeRunningSource } from './record.js';
 import type { Screen } from './screen.js';
 import { type Session, withSession } from './session.js';
 
@@ -128,7 +128,7 @@ async function recordedIn(
   const run = client && (await openRunOf(client, id));
   const archived = await book.archived(id);
   if (client && run) {
-    const source = runningWords(id, archived);
+    const source = describeRunningSource(id, archived);
     return { archived: await standing(client, id, run), source };
   }
   return archived ? { archived, source: `${id} (archive)` } : unknown(id);

@@ -1,6 +1,6 @@
 import { MedicError } from '../../src/domain/errors.js';
 import type { ProfileName } from '../../src/domain/profile.js';
-import { busyWords, isTooSlowFor, readScheduled, slowdownOf } from '../../src/host/slowdown.js';
+import { describeSlowdown, isTooSlowFor, readScheduled, slowdownOf } from '../../src/host/slowdown.js';
 import { fetchWorkerHealth } from '../worker/ask-worker.js';
 import type { Say } from './demo-lines.js';
 
@@ -18,7 +18,7 @@ export function timeTable(
   slowdown = slowdownOf(readScheduled()),
 ): { readonly profile: ProfileName; readonly why: string | null } {
   if (!isTooSlowFor(profile, slowdown)) return { profile, why: null };
-  const words = busyWords(slowdown);
+  const words = describeSlowdown(slowdown);
   if (profile === 'real')
     return { profile, why: `${words}, too long even for --profile real. It may not get ready: end other work first` };
   if (!isUsualProfile)
@@ -41,7 +41,7 @@ export async function orTooBusy<T>(work: Promise<T>, slowdown = () => slowdownOf
     if (!(error instanceof MedicError) || !TOO_LATE.has(error.code) || !isTooSlowFor('fast', slower)) throw error;
     throw new MedicError(
       error.code,
-      `${error.message}; ${busyWords(slower)}`,
+      `${error.message}; ${describeSlowdown(slower)}`,
       'End other work first, or try again later.',
     );
   }

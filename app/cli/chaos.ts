@@ -99,7 +99,7 @@ export async function matrix(
     else
       printTable(screen, {
         heads: ['FAULT', 'TARGET', 'HOLDS', 'SECONDS', 'NOTE'],
-        rows: rows.map((row) => [row.fault, row.target, holdsWords(row), row.seconds.toFixed(1), noteOf(row)]),
+        rows: rows.map((row) => [row.fault, row.target, formatMatrixResult(row), row.seconds.toFixed(1), noteOf(row)]),
       });
     return rows.every(hasRowPassed) ? EXIT.ok : EXIT.findings;
   } finally {
@@ -116,7 +116,7 @@ async function launchMachines(type: LabSubjectType, home: string, { err: tell }:
 const STORES = 4;
 
 /** Returns `yes`, or lists the failed checks, such as `no: effect, gone`. */
-function holdsWords(row: MatrixRow): string {
+function formatMatrixResult(row: MatrixRow): string {
   if (row.skipped !== null) return '-';
   return hasRowPassed(row) ? 'yes' : `no: ${missingOf(row).join(', ')}`;
 }

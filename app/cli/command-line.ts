@@ -60,7 +60,7 @@ function printError(screen: Screen, error: MedicError): void {
 async function asMedicError(error: unknown, verb: Command): Promise<MedicError | null> {
   if (error instanceof MedicError) return error;
   if (error instanceof CommanderError)
-    return new MedicError('MEDIC_USAGE', usageWords(error), `See \`${pathOf(verb)} --help\`.`);
+    return new MedicError('MEDIC_USAGE', formatUsageError(error), `See \`${pathOf(verb)} --help\`.`);
   return asSilence(error);
 }
 
@@ -68,7 +68,7 @@ async function asMedicError(error: unknown, verb: Command): Promise<MedicError |
  * Joins a Commander error, such as `error: unknown option '--falt'`, and its `(Did you mean --fault?)` hint into one
  * line.
  */
-const usageWords = ({ message }: CommanderError): string =>
+const formatUsageError = ({ message }: CommanderError): string =>
   message
     .replace(/^error: /, '')
     .replace(/\n\((Did you mean .*\?)\)$/, '. $1')

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { packageRoot } from '../../src/util/package-root.js';
 import { EXIT } from './exit-codes.js';
 import type { Screen } from './screen.js';
-import { MEDIC, typedWord } from './typed-command.js';
+import { MEDIC, quoteIfNeeded } from './typed-command.js';
 
 export type Shell = 'bash' | 'zsh' | 'fish';
 
@@ -11,7 +11,7 @@ export type Shell = 'bash' | 'zsh' | 'fish';
  * `medic complete -- WORDS` to complete the last word. That prints one value and its description per line, or `:files`.
  */
 export function completionScript(shell: Shell, screen: Screen): number {
-  const program = MEDIC === 'medic' ? MEDIC : typedWord(join(packageRoot(), 'medic'));
+  const program = MEDIC === 'medic' ? MEDIC : quoteIfNeeded(join(packageRoot(), 'medic'));
   screen.out(SCRIPTS[shell](program));
   return EXIT.ok;
 }

@@ -55,11 +55,11 @@ function aheadOf({ ahead = [], pending: { expiresAt } }: CardView['status']): re
 }
 
 function ifNobodyAnswers(ahead: readonly Moment[], now: number): string {
-  const moments = ahead.map((moment) => `${inWords(moment)} in ${age(Date.parse(moment.at) - now)}`);
+  const moments = ahead.map((moment) => `${describeScheduledEvent(moment)} in ${age(Date.parse(moment.at) - now)}`);
   return [...moments, 'nothing runs'].join(', ');
 }
 
-function inWords(moment: Moment): string {
+function describeScheduledEvent(moment: Moment): string {
   switch (moment.what) {
     case 'remind':
       return 'a reminder';

@@ -25,7 +25,7 @@ import { isWin, summarise, summariseQuiet } from './demo-summary.js';
 import { followTickets } from './demo-tickets.js';
 import { endOnSignals } from './end-on-signals.js';
 import { EXIT } from './exit-codes.js';
-import { checkReasoner, reasonerWords } from './reasoner.js';
+import { checkReasoner, describeReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
 
 export interface DemoOptions {
@@ -67,7 +67,7 @@ export async function demo(
   await checkReasoner(asked.reasoner, { env: process.env, home: asked.home });
   const { profile, why } = timeTable(asked);
   const options = { ...asked, profile };
-  sayHeading({ ...options, reasoner: reasonerWords(options.reasoner, process.env) }, screen);
+  sayHeading({ ...options, reasoner: describeReasoner(options.reasoner, process.env) }, screen);
   if (why) sayOn(screen)('busy', why);
   let running: RunningDemo | null = null;
   const signals = endOnSignals(screen, () => running && end(running, screen));

@@ -46,7 +46,7 @@ export async function doctor(options: DoctorOptions & EntranceOptions, screen: S
   const findings: Finding[] = [
     await check('node', () => process.versions.node),
     await check('build', () => workflowBundlePath()),
-    await check('temporal cli', temporalCliWords),
+    await check('temporal cli', describeTemporalCli),
     await check('home', () => writable(home)),
     ...(await readFile(
       'policy',
@@ -89,7 +89,7 @@ async function runModelCheck(home: string, model: string | true): Promise<Findin
 }
 
 /** Describes the Temporal CLI, which is needed only if Medic starts Temporal itself. */
-async function temporalCliWords(): Promise<string> {
+async function describeTemporalCli(): Promise<string> {
   if (process.env.TEMPORAL_CLI_PATH) return (await temporalCli()).path;
   return temporalCli({ fetch: 'never' }).then(
     ({ path }) => path,

@@ -55,7 +55,7 @@ function restMs({ campaign, trials, records }: CampaignFiles): number | null {
 }
 
 /** Describes the remaining trials, such as `3 left, about 4 m`. Returns an empty string if none remain. */
-export function restWords(files: CampaignFiles): string {
+export function describeRemaining(files: CampaignFiles): string {
   const left = files.trials.length - files.records().length;
   const ms = restMs(files);
   return left === 0 ? '' : `${left} left${ms === null ? '' : `, about ${age(ms)}`}`;
@@ -64,25 +64,25 @@ export function restWords(files: CampaignFiles): string {
 export function printScores(files: CampaignFiles, screen: Screen): void {
   const { arms, faults, voids } = scoresIn(files);
   for (const { arm, wins, leftAlone, lift } of arms) {
-    const alone = leftAlone.of === 0 ? '' : `; without a fault ${scoreWords(leftAlone)} left alone`;
-    screen.out(`${arm}: ${scoreWords(wins)} as they should${alone}`);
-    if (lift) screen.out(`${arm}: mended more often than by itself by ${intervalWords(lift)}`);
+    const alone = leftAlone.of === 0 ? '' : `; without a fault ${formatScore(leftAlone)} left alone`;
+    screen.out(`${arm}: ${formatScore(wins)} as they should${alone}`);
+    if (lift) screen.out(`${arm}: mended more often than by itself by ${formatInterval(lift)}`);
   }
   if (voids.length > 0) screen.out(`${voids.length} trials say nothing: ${voids[0]?.why}`);
   screen.out('');
   printTable(screen, {
     heads: ['FAULT', 'OPERATOR', 'WON', '95 %', 'PROVEN'],
     rows: faults.map(({ fault, arm, score, provenMs }) => [
-      ...[fault, arm, `${score.wins} of ${score.of}`, intervalWords(score.interval)],
+      ...[fault, arm, `${score.wins} of ${score.of}`, formatInterval(score.interval)],
       provenMs === null ? '-' : `${(provenMs / 1000).toFixed(1)} s`,
     ]),
   });
 }
 
-const scoreWords = ({ wins, of, interval }: Score): string =>
-  of === 0 ? 'none tried' : `${wins} of ${of} (${intervalWords(interval)})`;
+const formatScore = ({ wins, of, interval }: Score): string =>
+  of === 0 ? 'none tried' : `${wins} of ${of} (${formatInterval(interval)})`;
 
-const intervalWords = ({ low, high }: Interval): string => `${Math.round(100 * low)} to ${Math.round(100 * high)} %`;
+const formatInterval = ({ low, high }: Interval): string => `${Math.round(100 * low)} to ${Math.round(100 * high)} %`;
 
 /**
  * Writes the report. The JSON and CSV files stay in the campaign's folder, because next to `out` they could overwrite
@@ -147,7 +147,7 @@ export async function compareEvals(
   else
     printTable(screen, {
       heads: ['OPERATOR', 'WHAT', 'SAYS', 'BY'],
-      rows: compared.map(({ arm, what, says, by }) => [arm, what, says, intervalWords(by)]),
+      rows: compared.map(({ arm, what, says, by }) => [arm, what, says, formatInterval(by)]),
     });
   return failIf && compared.some(({ says }) => says === failIf) ? EXIT.findings : EXIT.ok;
 }

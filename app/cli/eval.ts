@@ -7,7 +7,7 @@ import { isWin } from '../eval/scoring/verdict.js';
 import { describeChildEvent } from './child-events.js';
 import { endOnSignals } from './end-on-signals.js';
 import { beginCampaign, checkArms, type PlanOptions } from './eval-plan.js';
-import { printScores, restWords, writeReport } from './eval-results.js';
+import { printScores, describeRemaining, writeReport } from './eval-results.js';
 import { EXIT } from './exit-codes.js';
 import type { Screen } from './screen.js';
 import { typedCommand } from './typed-command.js';
@@ -48,8 +48,8 @@ async function carryOn(files: CampaignFiles, home: string, screen: Screen): Prom
       const record = files.recordOf(trial);
       if (!record) continue;
       records.set(trial.number, record);
-      const rest = restWords(files);
-      screen.out(`${trial.number}/${files.trials.length} ${recordWords(record)}${rest && `; ${rest}`}`);
+      const rest = describeRemaining(files);
+      screen.out(`${trial.number}/${files.trials.length} ${describeTrialRecord(record)}${rest && `; ${rest}`}`);
     }
   };
   const timer = setInterval(tellNew, POLL_INTERVAL_MS);
@@ -69,7 +69,7 @@ async function carryOn(files: CampaignFiles, home: string, screen: Screen): Prom
   return EXIT.ok;
 }
 
-function recordWords(record: TrialRecord): string {
+function describeTrialRecord(record: TrialRecord): string {
   const { fault, arm } = record.trial;
   if (record.kind === 'void') return `${fault} with ${arm}: says nothing, ${record.why}`;
   const { verdict } = record;

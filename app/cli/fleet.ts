@@ -11,7 +11,7 @@ import { describeChildEvent } from './child-events.js';
 import { sayHeading, sayOn } from './demo-lines.js';
 import { endOnSignals } from './end-on-signals.js';
 import { meetDeps, onboardingOf } from './entrance.js';
-import { reasonerWords } from './reasoner.js';
+import { describeReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
 import { typedCommand } from './typed-command.js';
 
@@ -34,9 +34,9 @@ export async function careFor(
   screen: Screen,
 ): Promise<never> {
   const say = sayOn(screen);
-  sayHeading({ ...options, reasoner: reasonerWords(options.reasoner, process.env) }, screen);
+  sayHeading({ ...options, reasoner: describeReasoner(options.reasoner, process.env) }, screen);
   const turns = inTurns(MET_AT_ONCE);
-  const words = await allSettled(subjects.map((subject) => turns(() => clusterWords(subject))));
+  const words = await allSettled(subjects.map((subject) => turns(() => describeCluster(subject))));
   for (const [at, { name }] of subjects.entries()) say(name, words[at] ?? '');
   const began = performance.now();
   let running: RunningFleet | null = null;
@@ -61,7 +61,7 @@ export async function careFor(
  * Describes a cluster in one line. An unreadable service is reported and still monitored, because outages are what
  * Medic is for.
  */
-async function clusterWords(subject: FleetSubject): Promise<string> {
+async function describeCluster(subject: FleetSubject): Promise<string> {
   const met = await (await onboardingOf(subject.type)).meet(subject, meetDeps());
   const how = `autonomy ${subject.autonomy}${subject.autonomy === 'observe' ? ': proposals only, nothing runs' : ''}`;
   return `${met.known ? met.value : `cannot be read yet (${met.reason})`} · ${how}`;

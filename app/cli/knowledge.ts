@@ -9,7 +9,7 @@ import { factText, type KnowledgeDocument, readDocument } from '../../src/knowle
 import { textOf } from '../../src/knowledge/folder.js';
 import { forget } from '../../src/knowledge/forgotten.js';
 import { createKnowledge, type KnowledgeBase } from '../../src/knowledge/knowledge.js';
-import { ageWords } from '../../src/knowledge/recall.js';
+import { formatAge } from '../../src/knowledge/recall.js';
 import { reviewOf } from '../../src/knowledge/review.js';
 import { writeForPeople } from '../../src/knowledge/write-for-people.js';
 import { loadMedic } from '../config/medic.js';
@@ -51,7 +51,7 @@ export async function searchKnowledge(words: string, options: KnowledgeOptions, 
   const now = instant(Date.now());
   const found = search.find(words).slice(0, MAX_RESULTS);
   const told = found.map(({ document }) => ({
-    ...{ name: document.name, title: document.title, at: document.at, age: ageWords(document.at, now) },
+    ...{ name: document.name, title: document.title, at: document.at, age: formatAge(document.at, now) },
     ...{ cause: factText(document, 'cause'), outcome: factText(document, 'outcome') },
   }));
   if (options.json) printJson(screen, 'knowledge', told);

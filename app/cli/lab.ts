@@ -68,10 +68,10 @@ export async function labStatus(
 
 const nodeTable = (nodes: readonly LabNode[]) => ({
   heads: ['NODE', 'ROLE', 'STATE', 'PID', 'STARTS', 'ADDRESS'],
-  rows: nodes.map((n) => [n.name, n.role, stateWords(n), String(n.pid ?? '-'), String(n.starts), n.address]),
+  rows: nodes.map((n) => [n.name, n.role, formatNodeState(n), String(n.pid ?? '-'), String(n.starts), n.address]),
 });
 
 /** `running`, `exited 137, died` */
-function stateWords({ state, exitCode, stoppedByRequest }: LabNode): string {
+function formatNodeState({ state, exitCode, stoppedByRequest }: LabNode): string {
   return state === 'exited' ? `exited ${exitCode}, ${stoppedByRequest ? 'stopped by request' : 'died'}` : state;
 }

@@ -125,7 +125,7 @@ export function printWindows(
     const windows = [...open, ...[...past].reverse()].map((window) => {
       const { id, target, until, reason } = window;
       const state = open.includes(window) ? `${age(Date.parse(until) - now)} left` : ago(until);
-      return [id, subject, target ?? 'all', state, whose(window), reason, recordedWords(window)];
+      return [id, subject, target ?? 'all', state, whose(window), reason, formatRecordedViolations(window)];
     });
     const freezes = freezesOf(desk).map((freeze) => {
       const state = freeze.endedAt === undefined ? 'frozen' : ago(freeze.endedAt);
@@ -148,7 +148,7 @@ const freezesOf = ({ frozen, pastFreezes = [] }: DispatcherState): readonly (Fre
 const whose = ({ by, endedBy, signed }: { by: string; endedBy?: string; signed?: boolean }): string =>
   endedBy === undefined ? by : `${by}, ended by ${formatAuthor({ by: endedBy, signed })}`;
 
-const recordedWords = ({ recorded }: MaintenanceWindow): string =>
+const formatRecordedViolations = ({ recorded }: MaintenanceWindow): string =>
   recorded.map(({ violation, isActive }) => `${violationName(violation)}${isActive ? '' : ' (over)'}`).join(', ') ||
   '-';
 

@@ -3,7 +3,7 @@ import { MedicError } from '../../src/domain/errors.js';
 import { EXIT } from './exit-codes.js';
 import type { Screen } from './screen.js';
 import { withSession } from './session.js';
-import { typedCommand, typedWord } from './typed-command.js';
+import { typedCommand, quoteIfNeeded } from './typed-command.js';
 
 /** Implements `medic patch T [FILE]`. Saves the pending patch to a file and prints how to apply it. */
 export const savePatch = (
@@ -21,7 +21,7 @@ export const savePatch = (
     await writeFile(path, patch.diff).catch((failure: Error) => {
       throw new MedicError('MEDIC_USAGE', `the patch cannot be written: ${failure.message}`);
     });
-    screen.out(`git apply --recount ${typedWord(path)}`);
+    screen.out(`git apply --recount ${quoteIfNeeded(path)}`);
     screen.err(
       `in a checkout of ${patch.revision}. Once what comes of it is deployed: ${typedCommand(`approve ${id}`, home)}`,
     );

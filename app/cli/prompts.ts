@@ -45,8 +45,8 @@ export async function promptsDiff(
       rows: differ.map((row) => [
         row.ticket,
         String(row.turn),
-        words(row.recorded),
-        words(row.now),
+        describeStep(row.recorded),
+        describeStep(row.now),
         `${row.usd.toFixed(4)} $`,
         row.note,
       ]),
@@ -57,7 +57,7 @@ export async function promptsDiff(
   return differ.length > 0 ? EXIT.findings : EXIT.ok;
 }
 
-const words = (step: Row['now']): string => (step === null ? 'not thought' : `${step.kind} ${step.target}`);
+const describeStep = (step: Row['now']): string => (step === null ? 'not thought' : `${step.kind} ${step.target}`);
 
 function tally(rows: readonly Row[], differ: number): string {
   const free = rows.filter(({ source }) => source === 'recorded').length;

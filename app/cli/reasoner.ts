@@ -27,7 +27,7 @@ export async function checkReasoner(asked: ReasonerSetting, { env, home }: { env
 }
 
 /** `rules (no ANTHROPIC_API_KEY)`, `claude`, `recorded tikv/1` */
-export function reasonerWords(asked: ReasonerSetting, env: Env): string {
+export function describeReasoner(asked: ReasonerSetting, env: Env): string {
   switch (asked.kind) {
     case 'rules':
       return `rules (${env.ANTHROPIC_API_KEY ? 'asked for' : 'no ANTHROPIC_API_KEY'})`;

@@ -98,7 +98,7 @@ async function historyOf(
   const archived = await book.archived(ticket);
   if (client && run) {
     const history = await fetchHistoryText(client, workflowId, run);
-    return { history, source: runningWords(ticket, archived), trail: null };
+    return { history, source: describeRunningSource(ticket, archived), trail: null };
   }
   if (archived?.history) return { history: archived.history, source: `${ticket} (archive)`, trail: archived.trail };
   if (client) return { history: await fetchHistoryText(client, workflowId), source: ticket, trail: null };
@@ -109,7 +109,7 @@ async function historyOf(
  * Returns the source label for a ticket that is open on the server. An escalated ticket is also archived, although it
  * has not closed.
  */
-export const runningWords = (ticket: TicketId, archived: ArchivedTicket | null): string =>
+export const describeRunningSource = (ticket: TicketId, archived: ArchivedTicket | null): string =>
   archived && isClosed(archived.phase)
     ? `${ticket} (running again; how it had ended before is in the archive)`
     : `${ticket} (running)`;

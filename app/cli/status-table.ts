@@ -51,43 +51,43 @@ const SHOWN_TICKETS = 8;
 export const statusTable = (seen: MedicStatus, asked: StatusTableOptions): Table => ({
   heads: ['WHAT', 'STATE'],
   rows: [
-    ['medic', medicWords(seen, asked)],
+    ['medic', formatInstanceStatus(seen, asked)],
     ['home', seen.home],
-    ...(seen.temporal ? [['temporal', temporalWords(seen.temporal)]] : []),
-    ...(seen.worker ? [['worker', workerWords(seen.worker)]] : []),
-    ...seen.labs.map((lab) => ['lab', labWords(lab)]),
+    ...(seen.temporal ? [['temporal', formatTemporalStatus(seen.temporal)]] : []),
+    ...(seen.worker ? [['worker', formatWorkerStatus(seen.worker)]] : []),
+    ...seen.labs.map((lab) => ['lab', formatLabStatus(lab)]),
     ...(seen.worker?.answers === false ? [['subjects', 'nothing is watched: no worker answers']] : []),
     ...seen.subjects.map((subject) => [
       subject.name,
-      [watchWords(subject, asked.now), ...coverageWords(subject)].join(' · '),
+      [formatWatchStatus(subject, asked.now), ...formatCoverage(subject)].join(' · '),
     ]),
-    ...(seen.medic?.isUp ? [['frozen', frozenWords(seen.frozen)]] : []),
-    ['tickets', ticketWords(seen.tickets, asked)],
+    ...(seen.medic?.isUp ? [['frozen', formatFreezes(seen.frozen)]] : []),
+    ['tickets', formatTicketSummary(seen.tickets, asked)],
     ...seen.tickets.needSomebody
       .slice(0, SHOWN_TICKETS)
       .map(({ ticket, phase, symptom, waitsFor }) => [ticket, `${phase}: ${symptom} · waits for ${waitsFor}`]),
   ],
 });
 
-function medicWords({ medic }: MedicStatus, { home, now }: StatusTableOptions): string {
+function formatInstanceStatus({ medic }: MedicStatus, { home, now }: StatusTableOptions): string {
   if (!medic) return `does not run; start it with ${typedCommand('up', home)}`;
   const since = `pid ${medic.pid}, since ${medic.since} (${age(now - Date.parse(medic.since))})`;
   return medic.isUp ? `runs, ${since}` : `is coming up, ${since}`;
 }
 
-function temporalWords({ address, ui, answers }: NonNullable<MedicStatus['temporal']>): string {
+function formatTemporalStatus({ address, ui, answers }: NonNullable<MedicStatus['temporal']>): string {
   return `${address} ${answers ? 'answers' : 'does not answer'}${ui ? ` · ui ${ui}` : ''}`;
 }
 
-function workerWords({ answers, busy, metrics }: NonNullable<MedicStatus['worker']>): string {
+function formatWorkerStatus({ answers, busy, metrics }: NonNullable<MedicStatus['worker']>): string {
   if (!answers) return `does not answer at ${metrics}`;
   return busy ? `${busy}; what may only be late is not judged` : `runs · metrics ${metrics}`;
 }
 
-const labWords = ({ dir, nodes, running }: MedicStatus['labs'][number]): string =>
+const formatLabStatus = ({ dir, nodes, running }: MedicStatus['labs'][number]): string =>
   nodes === 0 ? `does not run · ${dir}` : `${running} of ${nodes} nodes run · ${dir}`;
 
-function watchWords({ lastLook, by, since }: WatchedSubject, now: number): string {
+function formatWatchStatus({ lastLook, by, since }: WatchedSubject, now: number): string {
   if (by !== undefined) {
     const sinceThen = since ? ` since ${since} (${age(now - Date.parse(since))})` : '';
     return by === null ? `nobody watches it${sinceThen}` : `watched by ${by}${sinceThen}`;
@@ -97,17 +97,17 @@ function watchWords({ lastLook, by, since }: WatchedSubject, now: number): strin
   return agoMs > UNWATCHED_MS ? `not watched since ${lastLook} (${age(agoMs)})` : `watched, last ${age(agoMs)} ago`;
 }
 
-const coverageWords = ({ unknownChecks = [], missingSources = [] }: WatchedSubject): string[] => [
+const formatCoverage = ({ unknownChecks = [], missingSources = [] }: WatchedSubject): string[] => [
   ...(unknownChecks.length > 0 ? [`cannot check: ${unknownChecks.join(', ')}`] : []),
   ...(missingSources.length > 0 ? [`coverage gaps: ${missingSources.join('; ')}`] : []),
 ];
 
-function frozenWords(frozen: MedicStatus['frozen']): string {
+function formatFreezes(frozen: MedicStatus['frozen']): string {
   if (frozen === null) return 'not known: no answer in time';
   return frozen.map(({ subject, by, reason }) => `${subject}, by ${by}: ${reason}`).join('; ') || 'no';
 }
 
-function ticketWords({ open, needSomebody, from }: MedicStatus['tickets'], { home }: StatusTableOptions): string {
+function formatTicketSummary({ open, needSomebody, from }: MedicStatus['tickets'], { home }: StatusTableOptions): string {
   const source = from === 'archive' ? ', by the archive alone' : '';
   if (open === 0) return `none open${source}`;
   const needy = needSomebody.length;

@@ -50,7 +50,7 @@ async function printTickets(
 ): Promise<void> {
   if (json) printJson(screen, 'tickets', shown);
   else if (shown.length > 0) printTable(screen, ticketTable(shown, Date.now()));
-  if (shown.length === 0) screen.err(emptyWords(await book.count(), home));
+  if (shown.length === 0) screen.err(describeEmptyList(await book.count(), home));
 }
 
 /** Returns the tickets to list. JSON output gets the full status of each. */
@@ -60,7 +60,7 @@ async function ticketsOf(book: TicketRepository, { all, json }: TicketsOptions):
   return json ? Promise.all(open.map(({ ticket }) => book.status(ticket))) : open;
 }
 
-const emptyWords = (hidden: number, home: string): string =>
+const describeEmptyList = (hidden: number, home: string): string =>
   hidden > 0 ? `no open ticket; ${hidden} closed: ${typedCommand('tickets --all', home)}` : 'no ticket yet';
 
 /** Builds the `medic tickets` table. `now` is in epoch ms. */

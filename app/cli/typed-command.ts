@@ -17,11 +17,11 @@ export interface Place {
 export function typedCommand(words: string, place: string | Place): string {
   const { home, config } = typeof place === 'string' ? { home: place } : place;
   const options = [
-    home === undefined || home === '.medic' ? '' : ` --home ${typedWord(home)}`,
-    config === undefined ? '' : ` --config ${typedWord(config)}`,
+    home === undefined || home === '.medic' ? '' : ` --home ${quoteIfNeeded(home)}`,
+    config === undefined ? '' : ` --config ${quoteIfNeeded(config)}`,
   ];
   return `${MEDIC} ${words}${options.join('')}`;
 }
 
 /** Quotes a shell word if necessary. */
-export const typedWord = (text: string): string => (/^[\w./:=@%+,-]+$/.test(text) ? text : quote(text));
+export const quoteIfNeeded = (text: string): string => (/^[\w./:=@%+,-]+$/.test(text) ? text : quote(text));

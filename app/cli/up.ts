@@ -10,7 +10,7 @@ import { checkedConfig } from './config-file.js';
 import { sayHeading, sayOn } from './demo-lines.js';
 import { endOnSignals } from './end-on-signals.js';
 import { careFor } from './fleet.js';
-import { checkReasoner, reasonerWords } from './reasoner.js';
+import { checkReasoner, describeReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
 import { typedCommand } from './typed-command.js';
 
@@ -40,7 +40,7 @@ export async function up(options: UpOptions, screen: Screen): Promise<number> {
   const { subjects, intake } = await loadMedic(configFile);
   if (subjects.length > 0) return careFor(subjects, { ...options, profile: 'real', configFile, intake }, screen);
   const { profile, why } = timeTable(options);
-  sayHeading({ ...options, profile, reasoner: reasonerWords(options.reasoner, process.env) }, screen);
+  sayHeading({ ...options, profile, reasoner: describeReasoner(options.reasoner, process.env) }, screen);
   if (why) say('busy', why);
   const began = performance.now();
   let running: Running | null = null;

@@ -30,19 +30,19 @@ export function printWhatIf(screen: Screen, view: WhatIfView): void {
     printLine(screen, `  what if   ${divergence.now}`);
   }
   if (recorded.length + now.length > 0) printBoth(screen, { recorded, now });
-  printLine(screen, endWords(view));
+  printLine(screen, describeOutcome(view));
   for (const note of notes) screen.err(`note: ${note}`);
   if (usd > 0) screen.err(`thought again for ${usd.toFixed(4)} $`);
-  screen.err(`${view.source} from turn ${view.at}: ${wayWords(view)}; nothing was asked of it, and nothing was run`);
+  screen.err(`${view.source} from turn ${view.at}: ${describeDivergence(view)}; nothing was asked of it, and nothing was run`);
 }
 
-function wayWords({ divergence, end, now }: WhatIf): string {
+function describeDivergence({ divergence, end, now }: WhatIf): string {
   if (divergence) return 'goes another way';
   if (end === 'stopped') return 'went the way that was recorded up to there';
   return now.length > 0 ? 'goes the same way, in other words' : 'goes the way that was recorded';
 }
 
-function endWords({ stopped, now, common }: WhatIf): string {
+function describeOutcome({ stopped, now, common }: WhatIf): string {
   if (stopped) return `stops here: ${stopped}`;
   const closed = [...common, ...now].findLast((event) => event.type === 'closed');
   return closed?.type === 'closed' ? `ends ${closed.phase}` : 'ends';

@@ -9,7 +9,7 @@ import { createArchive } from '../../src/evidence/archive.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
 import { sharedStoreOf } from '../../src/evidence/home.js';
 import { ownSecrets } from '../../src/evidence/own-secrets.js';
-import { busyWords, isTooSlowFor, startSlowdownWatch } from '../../src/host/slowdown.js';
+import { describeSlowdown, isTooSlowFor, startSlowdownWatch } from '../../src/host/slowdown.js';
 import { whoChanged } from '../../src/knowledge/who-changed.js';
 import { registerBudgetMetrics } from '../../src/telemetry/budget-metrics.js';
 import { createLog, logLevel } from '../../src/telemetry/logging.js';
@@ -213,7 +213,7 @@ const server = await startTelemetryServer({
   host: process.env.MEDIC_METRICS_HOST || undefined,
   health: () => ({
     status: 'ok',
-    ...(isTooBusy() && { busy: busyWords(slowdown.worst()) }),
+    ...(isTooBusy() && { busy: describeSlowdown(slowdown.worst()) }),
     watched: Object.fromEntries([...rooms.keys()].map((subject) => [subject, metrics.lastObserved(subject)])),
     coverage: Object.fromEntries([...coverage].filter(([subject]) => share.has(subject))),
   }),

@@ -32,7 +32,7 @@ export async function pairToHit(lab: TikvLab, wish: TargetSelector): Promise<rea
 
 const hostOf = (lab: Lab, node: string): string => addressIn(lab, node).host;
 
-const connectionWords = (from: string, to: string, ms: number | null): string =>
+const describeConnection = (from: string, to: string, ms: number | null): string =>
   ms === null ? `${from} gets no connection to ${to}` : `${from} reaches ${to} in ${ms.toFixed(1)} ms`;
 
 /** Drops traffic from one store to the target. A third store can still reach the target. */
@@ -50,7 +50,7 @@ export const asymmetricPartition = hostFault({
     const [cut, whole] = await Promise.all([connectMs(lab, other, node), connectMs(lab, third, node)]);
     return {
       isThere: cut === null && (whole !== null || third === other),
-      words: `${connectionWords(other, node, cut)}; ${connectionWords(third, node, whole)}`,
+      words: `${describeConnection(other, node, cut)}; ${describeConnection(third, node, whole)}`,
     };
   },
 });
@@ -77,7 +77,7 @@ async function bothCut(lab: Lab, { pair: [node, other] }: HostDetail): Promise<M
   const [there, back] = await Promise.all([connectMs(lab, node, other), connectMs(lab, other, node)]);
   return {
     isThere: there === null && back === null,
-    words: `${connectionWords(node, other, there)}; ${connectionWords(other, node, back)}`,
+    words: `${describeConnection(node, other, there)}; ${describeConnection(other, node, back)}`,
   };
 }
 

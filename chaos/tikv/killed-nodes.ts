@@ -9,7 +9,7 @@ import {
   pollNodeUntil,
   type NodeProcessDetail,
   type Seen,
-  seenWords,
+  describeNodeObservation,
   startAgain,
   supportsProcesses,
 } from './node-process.js';
@@ -87,7 +87,7 @@ const partsOf = ({ detail, ...rest }: Hit): readonly Injection<NodeProcessDetail
 
 const wordsOf = (injection: Hit, seen: readonly Seen[]): string =>
   partsOf(injection)
-    .map((part, index) => seenWords(part, seen[index] as Seen))
+    .map((part, index) => describeNodeObservation(part, seen[index] as Seen))
     .join('; ');
 
 async function heal(injection: Hit): Promise<Healing> {

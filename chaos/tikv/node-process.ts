@@ -102,7 +102,7 @@ function processOf({ name, pid, processStart }: NodeReport): ProcessIdentity {
 const isSame = (a: ProcessIdentity, b: ProcessIdentity): boolean => a.pid === b.pid && a.start === b.start;
 
 /** Describes an observation, such as `tikv-1 (pid 7) is dead; its status port refuses connections`. */
-export function seenWords({ target, detail }: OnNode, { process, port }: Seen): string {
+export function describeNodeObservation({ target, detail }: OnNode, { process, port }: Seen): string {
   const { pid } = detail.process;
   const what = {
     running: `${target} still runs as pid ${pid}`,
@@ -123,7 +123,7 @@ export const pollNodeUntil = (injection: OnNode, is: (seen: Seen) => boolean, wi
 /** Starts a killed node unless it has already been restarted. */
 export async function startAgain(injection: OnNode) {
   const before = await observeNode(injection);
-  if (before.process === 'replaced') return { outcome: 'nothing-to-do', seen: seenWords(injection, before) } as const;
+  if (before.process === 'replaced') return { outcome: 'nothing-to-do', seen: describeNodeObservation(injection, before) } as const;
   if (before.process !== 'dead') throw cannotHeal(injection, before);
   const { lab } = await openTikvLab(injection.labDir);
   const { outcome, node } = await lab.start(injection.target);
@@ -134,6 +134,6 @@ export async function startAgain(injection: OnNode) {
 export const cannotHeal = (injection: OnNode, seen: Seen): MedicError =>
   new MedicError(
     'MEDIC_CHAOS_TARGET',
-    `cannot heal: ${seenWords(injection, seen)}`,
+    `cannot heal: ${describeNodeObservation(injection, seen)}`,
     'Look at the lab with `labctl ps`.',
   );

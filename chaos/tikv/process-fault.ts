@@ -9,7 +9,7 @@ import {
   pollNodeUntil,
   type NodeProcessDetail,
   type Seen,
-  seenWords,
+  describeNodeObservation,
   supportsProcesses,
 } from './node-process.js';
 import type { TikvFault, TikvLab } from './own-lab.js';
@@ -58,7 +58,7 @@ export function processFault(harm: ProcessHarm): TikvFault<NodeProcessDetail> {
 
     async confirm(injection) {
       const seen = await pollNodeUntil(injection, isThere, harm.confirmWithinMs);
-      return { confirmed: isThere(seen), seen: seenWords(injection, seen) };
+      return { confirmed: isThere(seen), seen: describeNodeObservation(injection, seen) };
     },
 
     async truth(injection) {

@@ -1,6 +1,6 @@
 import { signalProcess } from '../../lab/labd/process-look.js';
 import type { Healing, Injection } from '../protocol.js';
-import { cannotHeal, observeNode, pollNodeUntil, type NodeProcessDetail, seenWords } from './node-process.js';
+import { cannotHeal, observeNode, pollNodeUntil, type NodeProcessDetail, describeNodeObservation } from './node-process.js';
 import { processFault, storeToHit } from './process-fault.js';
 
 const WITHIN_MS = 5_000;
@@ -27,9 +27,9 @@ export const processPause = processFault({
 async function goOn(injection: Injection<NodeProcessDetail>): Promise<Healing> {
   const before = await observeNode(injection);
   if (before.process === 'running' || before.process === 'replaced')
-    return { outcome: 'nothing-to-do', seen: seenWords(injection, before) };
+    return { outcome: 'nothing-to-do', seen: describeNodeObservation(injection, before) };
   if (before.process !== 'stopped' || signalProcess(injection.detail.process, 'SIGCONT') === 'gone')
     throw cannotHeal(injection, before);
   const after = await pollNodeUntil(injection, ({ process }) => process === 'running', WITHIN_MS);
-  return { outcome: 'healed', seen: seenWords(injection, after) };
+  return { outcome: 'healed', seen: describeNodeObservation(injection, after) };
 }

@@ -6,14 +6,14 @@ import { parseYaml } from './yaml-file.js';
 import type { YamlText } from './yaml-source.js';
 
 const Text = z.string().trim().min(1);
-const Word = z.string().regex(NAME, { error: 'must be a short name like `free-disk-space`' });
+const ShortName = z.string().regex(NAME, { error: 'must be a short name like `free-disk-space`' });
 const MAX_STEPS = 8;
 
 /** A parameter's source and allowed values. */
 const Parameter = z
   .strictObject({
     /** A fact about the target that its subject provides, such as `host` or `unit`. If omitted, `default` is used. */
-    from: Word.optional(),
+    from: ShortName.optional(),
     type: z.enum(['name', 'path', 'integer', 'text']).default('name'),
     default: z.union([z.string(), z.int()]).optional(),
     min: z.int().optional(),
@@ -48,7 +48,7 @@ const Step = z
     /** Path of an Ansible play, relative to the playbook's folder. */
     play: Text.optional(),
     /** A catalogue action. */
-    action: Word.optional(),
+    action: ShortName.optional(),
     /** The host to run on. Defaults to the target's host. */
     on: Text.optional(),
     describe: Text.optional(),
@@ -75,10 +75,10 @@ const Step = z
 const Playbook = z
   .strictObject({
     version: z.literal(1),
-    name: Word,
+    name: ShortName,
     title: Text,
-    subjects: z.array(Word).min(1),
-    cures: z.array(Word).min(1),
+    subjects: z.array(ShortName).min(1),
+    cures: z.array(ShortName).min(1),
     refutedBy: Text,
     effect: Text,
     risk: Text,

@@ -1,4 +1,4 @@
-const WORDS: Readonly<Record<string, boolean>> = {
+const BOOLEAN_VALUES: Readonly<Record<string, boolean>> = {
   ...{ true: true, yes: true, on: true, y: true, 1: true },
   ...{ false: false, no: false, off: false, n: false, 0: false },
 };
@@ -6,4 +6,4 @@ const WORDS: Readonly<Record<string, boolean>> = {
 /**
  * Parses the booleans that YAML 1.1 and most ops tools accept, ignoring case. Returns `undefined` for anything else.
  */
-export const switchOf = (text: string): boolean | undefined => WORDS[text.trim().toLowerCase()];
+export const switchOf = (text: string): boolean | undefined => BOOLEAN_VALUES[text.trim().toLowerCase()];

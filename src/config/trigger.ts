@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { SOURCES } from '../domain/dispatch/event.js';
 
-const Words = z.union([
+const StringList = z.union([
   z
     .string()
     .min(1)
@@ -15,8 +15,8 @@ export const Triggers = z
     z
       .strictObject({
         from: z.enum(SOURCES),
-        kind: Words.optional(),
-        when: z.record(z.string(), Words).optional(),
+        kind: StringList.optional(),
+        when: z.record(z.string(), StringList).optional(),
       })
       .describe('a trigger'),
   )

@@ -58,7 +58,7 @@ function syntaxComplaints(document: Document.Parsed, text: string, at: (offset: 
   const found = [...document.errors, ...document.warnings].map(({ code, message, pos: [offset] }): Fault => {
     const cause = code === 'TAB_AS_INDENT' ? { offset, words: TAB } : causeNear(text, offset);
     if (cause) return cause;
-    const words = code === 'DUPLICATE_KEY' ? `\`${keyAt(text, offset)}\` is given more than once` : WORDS[code];
+    const words = code === 'DUPLICATE_KEY' ? `\`${keyAt(text, offset)}\` is given more than once` : MESSAGE_OVERRIDES[code];
     return { offset, words: words ?? message };
   });
   const causes = found.filter(({ words }) => words === TAB || words === FENCE);
@@ -74,7 +74,7 @@ interface Fault {
 }
 
 /** Replacements for parser messages that are aimed at programmers. */
-const WORDS: Partial<Record<ErrorCode, string>> = {
+const MESSAGE_OVERRIDES: Partial<Record<ErrorCode, string>> = {
   MULTIPLE_DOCS: 'A second document begins here, and only one is read',
 };
 

@@ -39,7 +39,7 @@ export function slowdownOf(now: Scheduled | null, before: Scheduled = { ranNs: 0
 export const isTooSlowFor = (profile: ProfileName, slowdown: number): boolean => slowdown >= BEARS[profile];
 
 /** Formats a message such as `this machine is too busy: everything takes 4.2 times as long`. */
-export const busyWords = (slowdown: number): string =>
+export const describeSlowdown = (slowdown: number): string =>
   `this machine is too busy: everything takes ${slowdown.toFixed(slowdown < 10 ? 1 : 0)} times as long`;
 
 /** Tracks the recent slowdown of this process. */

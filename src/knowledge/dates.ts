@@ -21,7 +21,7 @@ export function readDate(text: string): ReadDate {
   if (dotted) return dateOf(dotted[3], dotted[2], dotted[1]);
   const slashed = /^(\d{1,2})[/-](\d{1,2})[/-](\d{4})/.exec(written);
   if (slashed) return eitherWay(Number(slashed[1]), Number(slashed[2]), slashed[3]);
-  return inWords(written);
+  return parseMonthNameDate(written);
 }
 
 function withTime([, year, month, day, hour, minute, second = '00', zone = 'Z']: RegExpExecArray): ReadDate {
@@ -39,7 +39,7 @@ function eitherWay(first: number, second: number, year: string | undefined): Rea
 }
 
 /** Parses dates such as `24 Dec 2026`, `December 24th, 2026` and `24. Dezember 2026`. */
-function inWords(text: string): ReadDate {
+function parseMonthNameDate(text: string): ReadDate {
   const match =
     /^(?:[a-z]+,\s*)?(?<day>\d{1,2})(?:st|nd|rd|th|\.)?\s+(?<month>\p{L}{3,})\.?,?\s+(?<year>\d{4})/iu.exec(text) ??
     /^(?:[a-z]+,\s*)?(?<month>\p{L}{3,})\.?\s+(?<day>\d{1,2})(?:st|nd|rd|th)?,?\s+(?<year>\d{4})/iu.exec(text);

@@ -3,7 +3,7 @@ import { stringify } from 'yaml';
 import { leading } from '../domain/diagnosis/board.js';
 import { causeName } from '../domain/diagnosis/cause.js';
 import type { Hypothesis } from '../domain/diagnosis/hypothesis.js';
-import { recurrenceWords, settingWords } from '../domain/diagnosis/memory.js';
+import { describeRecurrence, formatSetting } from '../domain/diagnosis/memory.js';
 import { describeCall } from '../domain/diagnosis/query.js';
 import { between } from '../domain/ids.js';
 import { renderTimelineEvent, formatEvidenceLine } from '../domain/render/story.js';
@@ -31,13 +31,13 @@ export function draftPostMortem(ticket: Ticket): Draft {
     `# ${inMarkdown(ticket.symptom)}`,
     '',
     ...section('Impact', impact(ticket)),
-    ...section('Cause', cause ? [causeWords(cause)] : []),
+    ...section('Cause', cause ? [describeCause(cause)] : []),
     ...section(
       'Ruled out',
       ticket.board
         .filter(({ status }) => status === 'refuted')
         .filter(isFounded)
-        .map(causeWords),
+        .map(describeCause),
     ),
     ...section('What nobody knows', unknowns(ticket, cause)),
     ...section('What was done', done(ticket)),
@@ -110,7 +110,7 @@ function contradicted({ memory }: Ticket, cause: Hypothesis | null): string[] {
 const isFounded = ({ status, for: pro, against }: Hypothesis): boolean =>
   (status === 'refuted' ? against : pro).length > 0 && status !== 'open';
 
-const causeWords = ({ cause, status, claim, because, for: pro, against }: Hypothesis): string => {
+const describeCause = ({ cause, status, claim, because, for: pro, against }: Hypothesis): string => {
   const cited = status === 'refuted' ? against : pro;
   return inMarkdown(
     `${causeName(cause)} (${status}): ${claim}; ${because} (${cited.join(', ')})`.replaceAll('. ', '; '),
@@ -186,13 +186,13 @@ function followUps(ticket: Ticket, cause: Hypothesis | null): string[] {
   const again = memory?.recurring.filter((one) => cause && causeName(one.cause) === causeName(cause.cause)) ?? [];
   const left = applied.filter(({ inverse }) => inverse.kind === 'restore');
   return [
-    ...again.map((one) => `Find a cure that lasts: ${inMarkdown(recurrenceWords(one))}`),
+    ...again.map((one) => `Find a cure that lasts: ${inMarkdown(describeRecurrence(one))}`),
     cause ? `Find out what made it so: ${inMarkdown(cause.claim)}.` : 'Find the cause.',
     ...left.map(({ describe, inverse }) =>
       inverse.kind === 'restore'
         ? `Is it to stay: ${inMarkdown(describe)}? Taken back by ${inCode(describeCall(inverse.call))}`
         : '',
     ),
-    ...(memory?.settings ?? []).map((one) => `Is it still wanted: ${inMarkdown(settingWords(one))}?`),
+    ...(memory?.settings ?? []).map((one) => `Is it still wanted: ${inMarkdown(formatSetting(one))}?`),
   ];
 }

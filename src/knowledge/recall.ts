@@ -173,7 +173,7 @@ function hitOf(match: Match, { now, against }: { readonly now: Instant; readonly
     name: document.name,
     title: document.title,
     at: document.at,
-    age: ageWords(document.at, now),
+    age: formatAge(document.at, now),
     outcome: oneLine(factText(document, 'outcome'), 80),
     cause: oneLine(cause ? causeName(cause) : written, 160),
     because: whyFound(match),
@@ -190,7 +190,7 @@ function whyFound({ isSameSymptom, isSameNode, likeness }: Match): string {
 }
 
 /** Formats an age, such as `4 days ago`. */
-export function ageWords(at: Instant | null, now: Instant): string {
+export function formatAge(at: Instant | null, now: Instant): string {
   if (at === null) return 'of unknown age:';
   const days = Math.floor(between(at, now) / DAY_MS);
   if (days < 1) return 'today';

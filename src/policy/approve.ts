@@ -41,7 +41,7 @@ export function approve(input: ApprovalInput): PolicyDecision {
 }
 
 function withinRate({ step, policy, recentActs }: ApprovalInput, { action, max }: PreApproval): PolicyDecision {
-  const rate = `${max.times} per target in ${inWords(max.withinMs)}`;
+  const rate = `${max.times} per target in ${formatDuration(max.withinMs)}`;
   if (recentActs >= max.times) {
     return requireApproval(`${action} ran ${recentActs} times on ${step.target} already; policy allows ${rate}`);
   }
@@ -49,7 +49,7 @@ function withinRate({ step, policy, recentActs }: ApprovalInput, { action, max }
   return { kind: 'pre-approved', reason };
 }
 
-function inWords(ms: number): string {
+function formatDuration(ms: number): string {
   const unit = (
     [
       [3_600_000, 'h'],

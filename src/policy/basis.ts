@@ -39,7 +39,7 @@ export function basisOf({ step, influence, quorum, precondition, targetFacts, ..
 }
 
 /** Describes the group with the smallest quorum margin, for display. */
-export function marginWords(quorum: QuorumState, victims: readonly Target[]): string {
+export function describeQuorumMargin(quorum: QuorumState, victims: readonly Target[]): string {
   const margin = tightest(quorum, victims);
   if (!margin) return 'no group';
   const unknown = margin.unknown > 0 ? `, ${margin.unknown} unknown` : '';

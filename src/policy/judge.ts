@@ -15,7 +15,7 @@ import type { Verdict } from '../domain/monitor/reading.js';
 import type { Phase } from '../domain/ticket/phases.js';
 import { ofStep } from '../domain/ticket/rest-of-plan.js';
 import { approve } from './approve.js';
-import { basisOf, marginWords } from './basis.js';
+import { basisOf, describeQuorumMargin } from './basis.js';
 import { type Classification, classify, type Rules } from './classify.js';
 import { describePart } from './display.js';
 import { liesWithin } from './impaired.js';
@@ -78,7 +78,7 @@ export function evaluateStepPolicy(input: StepPolicyInput): StepEvaluation {
     ruling: whenObserved(rule(found, influence, input), input),
     basis: basisOf({ ...input, influence }),
     commands: found.parts.map(describePart),
-    margin: marginWords(input.quorum, influence.takesAway),
+    margin: describeQuorumMargin(input.quorum, influence.takesAway),
     rate: preApproval(input)?.max ?? null,
   };
 }

@@ -162,13 +162,13 @@ function counterExample({ picture, group, victims, stay }: Loss): string {
 function whyNotLive({ members }: QuorumState, { behind }: Group, voter: Target): string {
   const member = members.find(({ id }) => id === voter);
   if (!member) return `${voter} is not in the cluster state`;
-  if (member.impaired) return inWords(voter, member.impaired);
+  if (member.impaired) return prefixMemberName(voter, member.impaired);
   if (behind.includes(voter)) return `${voter} holds no current copy`;
   return member.alive === 'no' ? `${voter} is not alive` : `it is not known whether ${voter} is alive`;
 }
 
 /** Prefixes a description with the member's name, unless the subject's wording already includes it. */
-const inWords = (member: Target, words: string): string => (words.includes(member) ? words : `${member} is ${words}`);
+const prefixMemberName = (member: Target, words: string): string => (words.includes(member) ? words : `${member} is ${words}`);
 
 /** Enforces one member at a time. No other member may be touched while one is impaired. */
 function secondMember(picture: QuorumState, influence: Influence): QuorumAnswer | null {
@@ -179,6 +179,6 @@ function secondMember(picture: QuorumState, influence: Influence): QuorumAnswer 
   const elsewhere = impairedElsewhere(picture, acted);
   const other = elsewhere.find(({ certain }) => certain) ?? elsewhere[0];
   if (acted.length === 0 || !other) return null;
-  const reason = `${inWords(other.id, other.words)}; ${acted.join(' and ')} must wait until it is back`;
+  const reason = `${prefixMemberName(other.id, other.words)}; ${acted.join(' and ')} must wait until it is back`;
   return { kind: other.certain ? 'broken' : 'unproven', reason };
 }

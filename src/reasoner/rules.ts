@@ -56,10 +56,10 @@ async function think<P>({ ruleSet, digest, tools }: Turn<P>): Promise<Pick<Reaso
   if (calm) return { nextStep: calm, hypotheses: [] };
 
   if (digest.violations.length > 0 && digest.violations.every(({ unknown }) => unknown))
-    return { nextStep: { kind: 'escalate', why: unknownChecksWords(digest) }, hypotheses: [] };
+    return { nextStep: { kind: 'escalate', why: describeUnknownChecks(digest) }, hypotheses: [] };
 
   const followed = ruleThatMatches(ruleSet.rules, symptomsOf(digest));
-  if (!followed) return { nextStep: { kind: 'escalate', why: noRuleWords(digest) }, hypotheses: [] };
+  if (!followed) return { nextStep: { kind: 'escalate', why: describeNoMatchingRule(digest) }, hypotheses: [] };
   const suspects = followed.rule.suspects(followed.target, picture);
   const facts = await gatherFacts({ digest, picture, calls: listCandidateQueries(suspects), body: tools.body });
   const board = assess(suspects, facts);
@@ -79,12 +79,12 @@ async function think<P>({ ruleSet, digest, tools }: Turn<P>): Promise<Pick<Reaso
 const symptomsOf = ({ violations, cleared }: ReasonerInput): readonly Violation[] =>
   violations.length > 0 ? violations : cleared.map(({ violation }) => violation);
 
-function unknownChecksWords({ violations }: ReasonerInput): string {
+function describeUnknownChecks({ violations }: ReasonerInput): string {
   const checks = violations.map(({ invariant }) => invariant).join(', ');
   return `Medic has no data for ${checks}, so it would miss a failure there. Check the service and Medic's access to it; \`medic doctor\` lists the sources that fail`;
 }
 
-function noRuleWords({ violations, picture }: ReasonerInput): string {
+function describeNoMatchingRule({ violations, picture }: ReasonerInput): string {
   const symptoms = violations.map(({ message }) => message).join('; ') || 'something could not be judged';
   return `no rule explains: ${symptoms}. Cluster state (${picture.evidence}): ${picture.lines[0] ?? 'empty'}`;
 }

@@ -85,10 +85,10 @@ function lineOf({ deployed }: WithDeployed): readonly string[] {
   const since = deploys.findLast(({ revision }) => running.value.includes(revision))?.from;
   const runs = `runs revision ${running.value.map(short).join(' and ')}${since ? ` since ${since}` : ''}`;
   const change = changeOf(deployed);
-  return [[runs, ...(change ? changeWords(deployed, change) : [])].join('; ')];
+  return [[runs, ...(change ? describeChange(deployed, change) : [])].join('; ')];
 }
 
-function changeWords({ changed }: Deployed, { good }: Change): readonly string[] {
+function describeChange({ changed }: Deployed, { good }: Change): readonly string[] {
   const told = `the last good one was ${short(good.revision)}, until ${good.until}`;
   if (!changed) return [told];
   const { configuration, schema } = changed;

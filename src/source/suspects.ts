@@ -63,7 +63,7 @@ function newRevision(of: Deploying, others: readonly CandidateCause<WithDeployed
       confidence: 0.7,
       for: [id, pictureId],
       against: [],
-      because: because + schemaWords(deployed),
+      because: because + describeSchemaChange(deployed),
     };
   };
   return { cause, claim: `${now}, which was deployed last, does not work`, looks: [commits], assess, ...buildRollbackRepair(of) };
@@ -87,7 +87,7 @@ function oldRevision({ deployed, change }: Deploying): CandidateCause<WithDeploy
   };
 }
 
-const schemaWords = ({ changed }: Deployed): string =>
+const describeSchemaChange = ({ changed }: Deployed): string =>
   changed && changed.schema.length > 0
     ? `. The schema changed with it (${changed.schema.join(', ')}), and whether the older revision can read the data is for a person to say`
     : '';

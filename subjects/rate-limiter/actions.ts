@@ -3,8 +3,8 @@ import { opposite } from '../../src/domain/monitor/reading.js';
 import type { Action, CheckVerdict } from '../../src/subject/protocol.js';
 import { actionWithin } from '../../src/subject/within.js';
 import { ACTIONS as OF_REDIS } from '../redis/actions.js';
-import { relapseWords } from '../shared/processes/relapse.js';
-import { type ProcessStatus, statusWords } from '../shared/processes/status.js';
+import { describeRepeatedExit } from '../shared/processes/relapse.js';
+import { type ProcessStatus, describeProcessStatus } from '../shared/processes/status.js';
 import { no, unknown, yes } from '../shared/verdicts/judged.js';
 import { CAUSES } from './causes.js';
 import { changedLimits, isCacheFull, nodeNamed, statusOf } from './picture/look-up.js';
@@ -24,7 +24,7 @@ const startNode: LimiterAction = {
     witnessed(picture, target, ({ state, stoppedByRequest }) => state === 'exited' && !stoppedByRequest),
   askFirst(picture, target, runs) {
     const witness = nodeNamed(picture, target)?.witness;
-    const words = witness?.known ? relapseWords(witness.value, Math.max(witness.value.starts ?? 1, 1 + runs)) : null;
+    const words = witness?.known ? describeRepeatedExit(witness.value, Math.max(witness.value.starts ?? 1, 1 + runs)) : null;
     return words && `${target} was ${words}: a further start needs a person`;
   },
   call: (target) => processOf(target).start,
@@ -103,7 +103,7 @@ function witnessed(picture: LimiterState, target: Target, isSo: (status: Process
   const node = nodeNamed(picture, target);
   if (!node) return no(`${target} is no node of the limiter`);
   if (!node.witness.known) return unknown(`no host status of ${target}: ${node.witness.reason}`);
-  const words = `${target} ${statusWords(node.witness.value)}`;
+  const words = `${target} ${describeProcessStatus(node.witness.value)}`;
   return isSo(node.witness.value) ? yes(words) : no(words);
 }
 

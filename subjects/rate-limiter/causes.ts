@@ -3,13 +3,13 @@ import { isWhole } from '../../src/domain/monitor/violation.js';
 import type { CauseClass, HealthCheck, CheckVerdict } from '../../src/subject/protocol.js';
 import { causeWithin } from '../../src/subject/within.js';
 import { CAUSES as OF_REDIS } from '../redis/causes.js';
-import { statusWords } from '../shared/processes/status.js';
+import { describeProcessStatus } from '../shared/processes/status.js';
 import { allOf, no, unknown, yes } from '../shared/verdicts/judged.js';
 import { HEALTH_CHECKS } from './invariants.js';
 import {
   answering,
   changedLimits,
-  changeWords,
+  describeLimitChanges,
   isCacheFull,
   isClockOff,
   nodeNamed,
@@ -40,7 +40,7 @@ const limitsChanged: Cause = {
   isGone(picture) {
     const changes = changedLimits(picture);
     if (changes === null) return unknown('no node tells its limits');
-    return changes.length === 0 ? yes('all limits are as deployed') : no(changeWords(changes));
+    return changes.length === 0 ? yes('all limits are as deployed') : no(describeLimitChanges(changes));
   },
 };
 
@@ -89,7 +89,7 @@ function ofBoth(cause: Cause): Cause {
 function nodeServes(picture: LimiterState, target: Target): CheckVerdict {
   const node = nodeNamed(picture, target);
   if (!node?.witness.known) return unknown(`no host status of ${target}`);
-  const words = `${target} ${statusWords(node.witness.value)}`;
+  const words = `${target} ${describeProcessStatus(node.witness.value)}`;
   if (node.witness.value.state !== 'running') return no(words);
   if (!node.status.known) return unknown(`${words}; ${node.status.reason}`);
   return statusOf(node) ? yes(`${words}, and it answers`) : no(`${words}, but it does not answer`);

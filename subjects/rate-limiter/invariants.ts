@@ -41,7 +41,7 @@ const seenByClients = (
 });
 
 /** Lists the affected tenants, for example `acme (12 calls), birch (3 calls)`. Returns `null` if there are none. */
-function tenantWords({ tenants }: Clients, count: 'failed' | 'over' | 'wronglyRefused'): string | null {
+function describeAffectedTenants({ tenants }: Clients, count: 'failed' | 'over' | 'wronglyRefused'): string | null {
   const hit = tenants.filter((tenant: Tenant) => tenant[count] > 0);
   return hit.length === 0 ? null : hit.map((tenant) => `${tenant.key} (${tenant[count]} calls)`).join(', ');
 }
@@ -49,7 +49,7 @@ function tenantWords({ tenants }: Clients, count: 'failed' | 'over' | 'wronglyRe
 const limitsKept = seenByClients(
   { name: 'limits-kept', title: 'nobody gets more than the limit allows', severity: 'high' },
   (clients) => {
-    const words = tenantWords(clients, 'over');
+    const words = describeAffectedTenants(clients, 'over');
     return words && `let through above the limit: ${words}`;
   },
 );
@@ -57,7 +57,7 @@ const limitsKept = seenByClients(
 const callsAdmitted = seenByClients(
   { name: 'calls-admitted', title: 'nobody is refused below the limit', severity: 'high' },
   (clients) => {
-    const words = tenantWords(clients, 'wronglyRefused');
+    const words = describeAffectedTenants(clients, 'wronglyRefused');
     return words && `refused below the limit: ${words}`;
   },
 );
@@ -65,7 +65,7 @@ const callsAdmitted = seenByClients(
 const callsDecided = seenByClients(
   { name: 'calls-decided', title: 'each call is decided', severity: 'critical' },
   (clients) => {
-    const words = tenantWords(clients, 'failed');
+    const words = describeAffectedTenants(clients, 'failed');
     return words && `not decided: ${words}`;
   },
 );

@@ -6,14 +6,14 @@ import type { Subject } from '../../src/subject/protocol.js';
 import { listMissingRedisSources } from '../redis/picture/sources.js';
 import { REDIS } from '../redis/subject.js';
 import { LABCTL } from '../shared/processes/labctl.js';
-import { statusWords } from '../shared/processes/status.js';
+import { describeProcessStatus } from '../shared/processes/status.js';
 import { missingOnNodes, missingSource } from '../shared/verdicts/missing-sources.js';
 import { ACTIONS } from './actions.js';
 import { CAUSES, UPSTREAM } from './causes.js';
 import { COMMAND_CLASSIFIERS } from './command-rows.js';
 import { HTTP_CLASSIFIERS } from './http-rows.js';
 import { HEALTH_CHECKS } from './invariants.js';
-import { changedLimits, changeWords, nodeNamed, statusOf } from './picture/look-up.js';
+import { changedLimits, describeLimitChanges, nodeNamed, statusOf } from './picture/look-up.js';
 import { clientsLine, summaryOf } from './picture/summary.js';
 import type { LimiterNode, LimiterState } from './picture.js';
 import { PROMPT_CONTEXT } from './prompt-context.js';
@@ -61,7 +61,7 @@ function buildQuorumState({ nodes, redis }: LimiterState): QuorumState {
 function memberOf(node: LimiterNode): Member {
   const { name, witness } = node;
   const isDown = witness.known && witness.value.state !== 'running';
-  if (isDown) return { id: name, alive: 'no', impaired: `${name} ${statusWords(witness.value)}` };
+  if (isDown) return { id: name, alive: 'no', impaired: `${name} ${describeProcessStatus(witness.value)}` };
   const doesAnswer = statusOf(node) !== null;
   return { id: name, alive: doesAnswer ? 'yes' : 'unknown', impaired: doesAnswer ? null : `${name} does not answer` };
 }
@@ -75,7 +75,7 @@ function identityOf(picture: LimiterState, target: Target): readonly BasisFact[]
     return [equal('target', `${target} (node)`), equal('process', process)];
   }
   if (target !== 'cluster') return REDIS.identity(picture.redis, target);
-  return [equal('changed limits', changeWords(changedLimits(picture) ?? []) || 'none')];
+  return [equal('changed limits', describeLimitChanges(changedLimits(picture) ?? []) || 'none')];
 }
 
 const equal = (fact: string, value: string): BasisFact => ({ fact, value, compare: 'equal' });
@@ -84,7 +84,7 @@ const equal = (fact: string, value: string): BasisFact => ({ fact, value, compar
 function expectationsOf(picture: LimiterState): readonly Expectation[] {
   const own = picture.nodes.flatMap(({ name, witness }) =>
     witness.known && witness.value.state === 'exited' && witness.value.stoppedByRequest
-      ? [{ kind: 'planned-stop' as const, target: name, reason: `${name} ${statusWords(witness.value)}` }]
+      ? [{ kind: 'planned-stop' as const, target: name, reason: `${name} ${describeProcessStatus(witness.value)}` }]
       : [],
   );
   return [...own, ...(REDIS.expectations?.(picture.redis) ?? [])];

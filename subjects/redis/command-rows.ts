@@ -3,7 +3,7 @@ import { checkHost } from '../../src/policy/readers/reader.js';
 import { type Argv, type CommandClass, type CommandClassifier, query, UNKNOWN_MUTATION } from '../../src/policy/row.js';
 import { type OptionSpec, readOptions } from '../../src/policy/shell/options.js';
 import { isLiteral } from '../../src/policy/shell/words.js';
-import { classifyWords } from './commands.js';
+import { classifyRedisCommand } from './commands.js';
 
 /** Classifiers for the tools that come with a server, under both their Redis and Valkey names. */
 export const TOOL_CLASSIFIERS: readonly CommandClassifier[] = ['redis', 'valkey'].flatMap((software) => [
@@ -32,7 +32,7 @@ function classifyCli({ words }: Argv, inventory: Inventory): CommandClass {
     return { kind: 'forbidden', reason: 'it shows keys of clients: a person does that, by hand' };
   const options = readOptions(words.slice(1), OPTIONS);
   if (!options || options.operands.length === 0 || !options.operands.every(isLiteral)) return UNKNOWN_MUTATION;
-  const found = classifyWords(
+  const found = classifyRedisCommand(
     options.operands.map(({ text }) => text),
     null,
   );

@@ -9,7 +9,7 @@ export const redisCall = (node: Target, ...words: readonly string[]): HttpCall =
   kind: 'http',
   api: 'redis',
   node,
-  method: classifyWords(words, node).kind === 'read' ? 'GET' : 'POST',
+  method: classifyRedisCommand(words, node).kind === 'read' ? 'GET' : 'POST',
   path: `/${words.map(encodeURIComponent).join('/')}`,
 });
 
@@ -22,7 +22,7 @@ export const wordsIn = (path: string): readonly string[] => path.slice(1).split(
  *
  * @param node - The server that receives the command, or `null` if the command line does not say.
  */
-export function classifyWords(words: readonly string[], node: Target | null): CommandClass {
+export function classifyRedisCommand(words: readonly string[], node: Target | null): CommandClass {
   const [command = '', second = ''] = words.map((word) => word.toUpperCase());
   const both = `${command} ${second}`;
   if (both === 'CONFIG GET') return configGet(words.slice(2));

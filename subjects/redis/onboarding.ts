@@ -2,7 +2,7 @@ import { MedicError } from '../../src/domain/errors.js';
 import { mapReading } from '../../src/domain/monitor/reading.js';
 import type { EntranceFlags, MeetDeps, Onboarding } from '../../src/subject/onboarding.js';
 import { examine } from './onboarding/examine.js';
-import { observeRedisOnce, sizeWords } from './onboarding/look-at.js';
+import { observeRedisOnce, describeDeployment } from './onboarding/look-at.js';
 import { sketchOf } from './onboarding/sketch.js';
 import { readAccess } from './open/access.js';
 import { REDIS_SETTINGS, type RedisSettings } from './settings.js';
@@ -12,7 +12,7 @@ export const REDIS_ONBOARDING: Onboarding<RedisSettings> = {
   unreadable: 'MEDIC_SERVICE_UNREADABLE',
   fromCommandLine: (flags, env) => ({ redis: redisOf(flags, env) }),
   async meet(settings, deps) {
-    return mapReading(await observeRedisOnce(settings, deps), sizeWords);
+    return mapReading(await observeRedisOnce(settings, deps), describeDeployment);
   },
   async sketch(flags, deps) {
     const given = redisOf(flags, deps.env);

@@ -3,7 +3,7 @@ import type { Host } from '../../src/host/host.js';
 import { createJournal } from '../../src/host/journal.js';
 import { observeProcesses } from '../../subjects/shared/processes/look.js';
 import type { ProcessManager } from '../../subjects/shared/processes/manager.js';
-import { type ProcessStatus, statusWords } from '../../subjects/shared/processes/status.js';
+import { type ProcessStatus, describeProcessStatus } from '../../subjects/shared/processes/status.js';
 
 export interface Life {
   readonly manager: ProcessManager;
@@ -36,7 +36,7 @@ export async function lifeOf({ manager, host, node, dir, sudo = '' }: Life): Pro
     });
     const status = statusOf(node);
     last = status.known ? status.value : undefined;
-    told[when] = status.known ? statusWords(status.value).replace(/ \(pid \d+\)/, '') : status.reason;
+    told[when] = status.known ? describeProcessStatus(status.value).replace(/ \(pid \d+\)/, '') : status.reason;
   };
   const act = async (when: 'start' | 'resume' | 'stop') => {
     step += 1;

@@ -1,5 +1,5 @@
 import { uuid4 } from '@temporalio/workflow';
-import { type Amended, ownWords } from '../../src/domain/approval/amendment.js';
+import { type Amended, describeAmendment } from '../../src/domain/approval/amendment.js';
 import type { PastProposal } from '../../src/domain/diagnosis/digest.js';
 import { noteNews } from '../../src/domain/diagnosis/progress.js';
 import { proposalId } from '../../src/domain/ids.js';
@@ -18,7 +18,7 @@ export function amendPending(run: TicketRun, { asked, signed }: Amending): void 
   const number = proposals.length + 1;
   const old = pending.proposal;
   const { by, note, steps } = asked;
-  const own = ownWords(asked);
+  const own = describeAmendment(asked);
   const proposal = { ...old, id: proposalId(uuid4()), number, at: run.now(), ...own, by, signed, steps: [] };
   const past: PastProposal = { number, title: own.title, by, cause: old.cause, ruling: null, end: null, note: '' };
   run.change({

@@ -30,7 +30,7 @@ export async function awaitAnswer(run: TicketRun, inbox: Inbox): Promise<void> {
   inbox.amendment = null;
   run.change({ pending: { ...pending, expiresAt } });
   const needs = pending.need && describeRequiredApprovers(pending.need);
-  const question = inWords(pending);
+  const question = formatApprovalRequest(pending);
   run.happen({
     ...{ type: 'asked', proposal: number, question: `#${number} ${title}`, expiresAt, needs },
     ...seenBefore(pending),
@@ -88,7 +88,7 @@ const isAnswered = ({ decision, amendment }: Inbox): boolean => decision !== nul
 const seenBefore = ({ changes }: Pending) => (changes && changes.length > 0 ? { changes } : {});
 
 /** What changed stands with the question: it is asked again because of it. */
-function inWords({ proposal, changes = [] }: Pending): string {
+function formatApprovalRequest({ proposal, changes = [] }: Pending): string {
   const question = `#${proposal.number} ${proposal.title}`;
   if (changes.length === 0) return question;
   return [`${question}: asked again`, 'Changed since it was last seen:', ...changes.map((line) => `- ${line}`)].join(

@@ -7,7 +7,7 @@ import {
   isCancellation,
   patched,
 } from '@temporalio/workflow';
-import { recurrenceWords } from '../../src/domain/diagnosis/memory.js';
+import { describeRecurrence } from '../../src/domain/diagnosis/memory.js';
 import { refreshBrief } from '../../src/domain/render/report.js';
 import { waitsFor } from '../../src/domain/render/waits-for.js';
 import type { OpenPhase } from '../../src/domain/ticket/phases.js';
@@ -114,7 +114,7 @@ async function fulfil(run: TicketRun): Promise<void> {
 async function dispatch(run: TicketRun, inbox: Inbox): Promise<void> {
   await recall(run);
   const { ticket: filed } = run;
-  const text = [...(filed.memory?.recurring ?? []).map(recurrenceWords), filed.symptom].join('. ');
+  const text = [...(filed.memory?.recurring ?? []).map(describeRecurrence), filed.symptom].join('. ');
   await bookkeepingActivities.notify.executeWithOptions({ summary: 'filed' }, [
     { ticket: filed.id, kind: 'filed', text, severity: filed.severity },
   ]);

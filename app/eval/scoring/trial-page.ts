@@ -14,7 +14,7 @@ export interface TicketNarrative {
   readonly commands: readonly { readonly line: string; readonly output: string }[];
 }
 
-const WORDS: Readonly<Record<(typeof PARTS)[number], string>> = {
+const CRITERION_LABELS: Readonly<Record<(typeof PARTS)[number], string>> = {
   detected: 'it was noticed, by a symptom of this fault',
   diagnosed: 'the cause and its place were named',
   ended: 'it ended as it should',
@@ -28,7 +28,7 @@ const WITHOUT_CAUSE = { detected: 'it filed a ticket', diagnosed: 'it named no c
 /** Renders the view that explains why a trial passed or failed. */
 export function trialPage(record: ScoredTrial, stories: readonly TicketNarrative[]): Html {
   const { trial, verdict, claim, target, effect, troubles, left = [], changes, clients, work } = record;
-  const words = 'cause' in record.rightEnd ? WORDS : { ...WORDS, ...WITHOUT_CAUSE };
+  const words = 'cause' in record.rightEnd ? CRITERION_LABELS : { ...CRITERION_LABELS, ...WITHOUT_CAUSE };
   return html`<article id="trial-${trial.number}">
 <p><a href="#top">all trials</a></p>
 <h1 class="${isWin(verdict) ? 'won' : 'lost'}">Trial ${trial.number}: ${trial.fault} with ${trial.arm}, ${isWin(verdict) ? 'won' : 'lost'}</h1>

@@ -163,8 +163,8 @@ class Playing {
     this.divergence ??= {
       turn: this.turn,
       what: 'what it does next',
-      recorded: inWords(asked.flatMap((event) => event.activityTaskScheduledEventAttributes?.activityType?.name ?? [])),
-      now: inWords([...this.stage.activities.values()].map(({ name }) => name)),
+      recorded: describeActivities(asked.flatMap((event) => event.activityTaskScheduledEventAttributes?.activityType?.name ?? [])),
+      now: describeActivities([...this.stage.activities.values()].map(({ name }) => name)),
     };
     return 'left';
   }
@@ -343,7 +343,7 @@ const STEPS: Readonly<Record<string, string>> = {
 };
 
 /** Describes the named activities in words. An empty list is described as waiting. */
-const inWords = (names: readonly string[]): string =>
+const describeActivities = (names: readonly string[]): string =>
   [...new Set(names.map((name) => STEPS[name] ?? name))].join(', ') || 'wait';
 
 const decides = ({ updates, wokenBy }: Task): boolean =>

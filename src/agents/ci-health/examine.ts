@@ -24,7 +24,7 @@ export function examineRuns(material: readonly Material[]): AgentReport {
   return {
     ...{ verdict, findings, gaps: read.gaps },
     needs: verdict === 'healthy' ? 'nobody' : 'person',
-    summary: `${verdict}: ${summaryOf(groups) || calmWords(histories.size, read.runs.length)}`,
+    summary: `${verdict}: ${summaryOf(groups) || describeNoFailures(histories.size, read.runs.length)}`,
     plan: groups.map((group) => stepFor(group, read.commits)),
   };
 }
@@ -92,5 +92,5 @@ function summaryOf(groups: readonly Group[]): string {
   ].join(', ');
 }
 
-const calmWords = (tests: number, reports: number): string =>
+const describeNoFailures = (tests: number, reports: number): string =>
   reports === 0 ? 'no report of tests could be read' : `${counted(tests, 'test')} in ${counted(reports, 'report')}`;

@@ -24,7 +24,7 @@ export interface Amendment extends Said {
  * Returns the amended plan's title, effect and risk. Nothing is inherited from the replaced plan, whose text described
  * other steps.
  */
-export function ownWords({ steps, by, title, effect, risk }: Amendment) {
+export function describeAmendment({ steps, by, title, effect, risk }: Amendment) {
   const words = steps
     .map((step) => (step.kind === 'action' ? `${step.action} ${step.target}` : step.describe))
     .join(', ');

@@ -74,7 +74,7 @@ export const knowsNothing = ({ hits, recurring, settings }: Recollection): boole
  * Describes how often a cause was recently confirmed. The wording is conditional, because only evidence can show that
  * this is the same cause.
  */
-export const recurrenceWords = ({ cause, names }: Recurrence): string =>
+export const describeRecurrence = ({ cause, names }: Recurrence): string =>
   `${causeName(cause)} was proven ${names.length} times within ${RECURRENCE_DAYS} days (${names.slice(-RECURS_AFTER).join(', ')}): if it is that again, it is number ${names.length + 1}`;
 
 /**
@@ -101,15 +101,15 @@ function ordinal(number: number): string {
 
 /** Formats the recalled knowledge, one item per line, with recurring causes first. */
 export function memoryLines({ hits, recurring, settings }: Recollection): string[] {
-  return [...recurring.map(recurrenceWords), ...hits.map(hitWords), ...settings.map(settingWords)];
+  return [...recurring.map(describeRecurrence), ...hits.map(formatHit), ...settings.map(formatSetting)];
 }
 
 /** `4 days ago process-dead/tikv-2, resolved: tikv-2 does not answer (the same symptom; post-mortems/2026-12-20-tikv-1)` */
-export function hitWords({ title, age, outcome, cause, because, contradicted, corrected, name }: Hit): string {
+export function formatHit({ title, age, outcome, cause, because, contradicted, corrected, name }: Hit): string {
   const facts = [cause || 'no cause named', outcome, corrected ?? ''].filter((part) => part !== '').join(', ');
   const mark = contradicted === undefined ? '' : `CONTRADICTED by ${contradicted}: `;
   return `${mark}${age} ${facts}: ${title} (${because}; ${name})`;
 }
 
-export const settingWords = ({ name, value, shipped, history }: OddSetting): string =>
+export const formatSetting = ({ name, value, shipped, history }: OddSetting): string =>
   `${name} is ${value}, shipped ${shipped}${history === undefined ? '' : `; ${history}`}`;

@@ -47,7 +47,7 @@ export const planSections = ({ proposal, steps, basis, margin }: RuledPlan): rea
   ['effect', [proposal.effect]],
   ['risk', [proposal.risk]],
   ...(margin ? [['margin', [margin]] as const] : []),
-  ['facts', [basisWords(basis, proposal.steps.length)]],
+  ['facts', [formatApprovalFacts(basis, proposal.steps.length)]],
   ...(proposal.steps.some(({ inverse }) => inverse.kind === 'restore') ? [IF_WORSE] : []),
 ];
 
@@ -91,14 +91,14 @@ function stepLines(step: Step, ruled: StepPolicyDecision | undefined): string[] 
 }
 
 /** Formats the facts that policy checked for a plan with `steps` steps. A fact common to all steps appears once. */
-export function basisWords(basis: Basis, steps: number): string {
-  const facts = basis.filter(isDisplayed).map(({ fact, value }) => `${inWords(fact)}: ${value}`);
+export function formatApprovalFacts(basis: Basis, steps: number): string {
+  const facts = basis.filter(isDisplayed).map(({ fact, value }) => `${toDisplayName(fact)}: ${value}`);
   const isOfAll = (words: string) => facts.filter((other) => bare(other) === bare(words)).length === steps;
   return [...new Set(facts.map((words) => (isOfAll(words) ? bare(words) : words)))].join(' · ');
 }
 
 /** Renames a fact for display only. Stored fact names must not change, because they are compared with older records. */
-const inWords = (fact: string): string => fact.replace('gaps in the picture', 'gaps in the cluster state');
+const toDisplayName = (fact: string): string => fact.replace('gaps in the picture', 'gaps in the cluster state');
 
 const bare = (words: string): string => words.replace(/^step \d+: /, '');
 

@@ -23,13 +23,13 @@ export interface Paragraph {
 
 /** Renders one timeline event. The demo, `watch`, `trail`, `replay` and the report all use it. */
 export function renderTimelineEvent(event: TimelineEvent): Paragraph {
-  const { tag, lines, details = [] } = words(event);
+  const { tag, lines, details = [] } = describeEventData(event);
   return { tag, lines, details };
 }
 
-type Words = Pick<Paragraph, 'tag' | 'lines'> & Partial<Paragraph>;
+type PartialParagraph = Pick<Paragraph, 'tag' | 'lines'> & Partial<Paragraph>;
 
-function words(event: TimelineEventData): Words {
+function describeEventData(event: TimelineEventData): PartialParagraph {
   switch (event.type) {
     case 'filed':
       return {
@@ -179,12 +179,12 @@ const UNEXPLAINED: ReadonlySet<Move> = new Set([
   'reopened',
 ]);
 
-function describeTransition({ from, to, why, because }: Extract<TimelineEventData, { type: 'moved' }>): Words {
+function describeTransition({ from, to, why, because }: Extract<TimelineEventData, { type: 'moved' }>): PartialParagraph {
   const line = `${from} -> ${to}: ${because}`;
   return UNEXPLAINED.has(why) ? { tag: 'phase', lines: [line] } : { tag: 'phase', lines: [], details: [line] };
 }
 
-function describeAction(event: Extract<TimelineEventData, { type: 'acted' }>): Words {
+function describeAction(event: Extract<TimelineEventData, { type: 'acted' }>): PartialParagraph {
   const exit = event.exit === null ? '' : ` (exit ${event.exit})`;
   const reason = event.reason === '' || event.reason === `exit ${event.exit}` ? [] : [event.reason];
   return {
@@ -194,7 +194,7 @@ function describeAction(event: Extract<TimelineEventData, { type: 'acted' }>): W
   };
 }
 
-function describeUndo({ proposal, step, command, outcome, journal }: Extract<TimelineEventData, { type: 'undid' }>): Words {
+function describeUndo({ proposal, step, command, outcome, journal }: Extract<TimelineEventData, { type: 'undid' }>): PartialParagraph {
   const place = proposal === undefined ? '' : `#${proposal} `;
   return {
     tag: 'undo',
@@ -213,7 +213,7 @@ function describeVerification({ result, reason, overMs }: Extract<TimelineEventD
 }
 
 /** Formats a sample. Client health is shown with the last sample, and is in the details of the others. */
-function describeSampleEvent({ sample, inRow, needed }: Extract<TimelineEventData, { type: 'sampled' }>): Words {
+function describeSampleEvent({ sample, inRow, needed }: Extract<TimelineEventData, { type: 'sampled' }>): PartialParagraph {
   const { lines, details = [] } = describeSample(sample, dots(inRow, needed));
   const clients = sample.clients === undefined ? [] : [sample.clients];
   return inRow < needed
@@ -222,7 +222,7 @@ function describeSampleEvent({ sample, inRow, needed }: Extract<TimelineEventDat
 }
 
 /** Lists a bad sample's violations by name, and puts the full reason in the details. */
-function describeSample({ broken, causeGone, reason }: ProofSample, row: string): Pick<Words, 'lines' | 'details'> {
+function describeSample({ broken, causeGone, reason }: ProofSample, row: string): Pick<PartialParagraph, 'lines' | 'details'> {
   if (broken.length === 0) return { lines: [`${row} ${reason}`] };
   const cause = causeGone === 'no' ? '; the cause is not gone' : '';
   return { lines: [`${row} broken: ${broken.map(plainName).join(', ')}${cause}`], details: [reason] };
@@ -241,7 +241,7 @@ export function formatEvidenceLine(evidence: Evidence): string {
   return `${id} ${call ? describeCall(call) : host} -> ${failure ?? line}${seenAt ? ` (see ${seenAt})` : ''}`;
 }
 
-function describeProposal({ title, steps, effect, risk, by, signed, ...grounds }: Proposal): Pick<Words, 'lines'> {
+function describeProposal({ title, steps, effect, risk, by, signed, ...grounds }: Proposal): Pick<PartialParagraph, 'lines'> {
   return {
     lines: [
       by === undefined ? title : `${title} (by ${formatAuthor({ by, signed })})`,

@@ -23,7 +23,7 @@ const BARE = String.raw`(?:\\(?!["'])|[^\s"'&\]})\\])+`;
  */
 const NO_SECRET = String.raw`(?!\[redacted\]|\$\{?\w+\}?(?:[\s"']|$)|(?:null|nil|none|true|false|undefined)\b|\*+(?:[\s"',]|$)|[{[](?:[\s"'}\]{[]|$))`;
 /** One word of a command line, quotes included. */
-const WORD = String.raw`(?:'[^'\n]*'|"(?:[^"\\\n]|\\.)*"|\\.|[^\s'"\\|;&()<>])+`;
+const SHELL_WORD = String.raw`(?:'[^'\n]*'|"(?:[^"\\\n]|\\.)*"|\\.|[^\s'"\\|;&()<>])+`;
 
 /**
  * Key names whose value is always a secret. `token` alone is excluded, because TiKV logs numbered event tokens. So is
@@ -89,7 +89,7 @@ export const RULES: readonly RedactionRule[] = [
   {
     kind: 'secret option',
     pattern: new RegExp(
-      String.raw`(--(?:[a-z]{1,20}-){0,3}(?:password|passwd|passphrase|secret|token|api-key)\s{1,8})(?![-<\[])(${WORD})`,
+      String.raw`(--(?:[a-z]{1,20}-){0,3}(?:password|passwd|passphrase|secret|token|api-key)\s{1,8})(?![-<\[])(${SHELL_WORD})`,
       'gi',
     ),
   },
@@ -97,7 +97,7 @@ export const RULES: readonly RedactionRule[] = [
     kind: '-pSECRET of the MySQL family',
     hint: /(?:mysql|mariadb|mycli)/,
     pattern: new RegExp(
-      String.raw`((?:^|[\s/'"(])(?:mysql\w{0,12}|mariadb[\w-]{0,12}|mycli)\s(?:[^\n|;&]{0,400}?\s)?-p)(?!\[redacted\])(${WORD})`,
+      String.raw`((?:^|[\s/'"(])(?:mysql\w{0,12}|mariadb[\w-]{0,12}|mycli)\s(?:[^\n|;&]{0,400}?\s)?-p)(?!\[redacted\])(${SHELL_WORD})`,
       'gm',
     ),
   },
@@ -111,7 +111,7 @@ export const RULES: readonly RedactionRule[] = [
     kind: 'password of redis-cli and sshpass',
     hint: /redis-cli|sshpass/,
     pattern: new RegExp(
-      String.raw`((?:^|[\s/'"(])(?:redis-cli\s(?:[^\n|;&]{0,400}?\s)?-a\s{1,8}|sshpass\s{1,8}-p\s{0,8}))(?!\[redacted\])(${WORD})`,
+      String.raw`((?:^|[\s/'"(])(?:redis-cli\s(?:[^\n|;&]{0,400}?\s)?-a\s{1,8}|sshpass\s{1,8}-p\s{0,8}))(?!\[redacted\])(${SHELL_WORD})`,
       'gm',
     ),
   },

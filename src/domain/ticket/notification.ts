@@ -38,7 +38,7 @@ export interface Notification {
   readonly next: string;
 }
 
-const WORDS: Readonly<Record<NotificationKind, string>> = {
+const KIND_LABELS: Readonly<Record<NotificationKind, string>> = {
   filed: 'filed',
   'needs-you': 'needs you',
   reminder: 'still waits',
@@ -53,7 +53,7 @@ const TITLE_CHARACTERS = 200;
 
 /** `tikv/1 needs you: #2 start-store tikv-2` */
 export function titleOf({ kind, ticket, text }: Pick<Notification, 'kind' | 'ticket' | 'text'>): string {
-  const who = ticket === null ? WORDS[kind] : `${ticket} ${WORDS[kind]}`;
+  const who = ticket === null ? KIND_LABELS[kind] : `${ticket} ${KIND_LABELS[kind]}`;
   const first = firstLine(text).replace(/^#+ /, '').trim();
   // A handoff summary already starts with the ticket ID.
   const title = ticket !== null && first.startsWith(`${ticket} `) ? first : `${who}: ${first}`;

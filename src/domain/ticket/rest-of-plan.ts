@@ -34,9 +34,9 @@ export function restOf(pending: Pending, { done, id }: { readonly done: number; 
 }
 
 /** Returns text such as `1 of 3 steps ran`, or an empty string if none did. */
-export const ranWords = ({ ran = 0, drafts }: Pick<Pending, 'ran' | 'drafts'>): string =>
+export const describeStepsRun = ({ ran = 0, drafts }: Pick<Pending, 'ran' | 'drafts'>): string =>
   ran === 0 ? '' : `${ran} of ${ran + drafts.length} steps ran`;
 
 /** Prepends the number of completed steps, if any, to the notes on a plan's outcome. */
 export const afterRan = (plan: Pick<Pending, 'ran' | 'drafts'>, words: readonly string[]): readonly string[] =>
-  [ranWords(plan), ...words].filter((said) => said !== '');
+  [describeStepsRun(plan), ...words].filter((said) => said !== '');

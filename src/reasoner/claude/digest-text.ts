@@ -2,7 +2,7 @@ import { causeName } from '../../domain/diagnosis/cause.js';
 import type { ReasonerInput } from '../../domain/diagnosis/digest.js';
 import type { Evidence } from '../../domain/diagnosis/evidence.js';
 import type { Hypothesis } from '../../domain/diagnosis/hypothesis.js';
-import { hitWords, recurrenceWords, settingWords } from '../../domain/diagnosis/memory.js';
+import { formatHit, describeRecurrence, formatSetting } from '../../domain/diagnosis/memory.js';
 import { callBytes, describeCall } from '../../domain/diagnosis/query.js';
 import { untrusted, untrustedLine } from './untrusted.js';
 
@@ -81,9 +81,9 @@ function remembered({ memory }: ReasonerInput): string[] {
   if (!memory) return [];
   const { hits, recurring, settings } = memory;
   return [
-    ...recurring.map(recurrenceWords),
-    ...hits.map((hit) => untrustedLine(`${hitWords(hit)}: ${hit.excerpt}`)),
-    ...settings.map((setting) => `not as shipped: ${untrustedLine(settingWords(setting))}`),
+    ...recurring.map(describeRecurrence),
+    ...hits.map((hit) => untrustedLine(`${formatHit(hit)}: ${hit.excerpt}`)),
+    ...settings.map((setting) => `not as shipped: ${untrustedLine(formatSetting(setting))}`),
   ];
 }
 

@@ -12,7 +12,7 @@ const MAX_LINE_CHARS = 1_000;
  * why.
  */
 export async function readEvidence({ id, range, grep }: EvidenceRead, body: ReasonerTools['body']): Promise<string> {
-  const text = await bodyOrWords(id, body);
+  const text = await tryReadBody(id, body);
   if (text.kind === 'words') return text.words;
   const all = text.body.split('\n').map((line, index) => ({ number: index + 1, line }));
   const wanted = all
@@ -24,7 +24,7 @@ export async function readEvidence({ id, range, grep }: EvidenceRead, body: Reas
   return `${id}, ${wanted.length} of ${all.length} lines:\n${untrusted(shown.join('\n'), id)}${rest}`;
 }
 
-async function bodyOrWords(id: EvidenceRead['id'], body: ReasonerTools['body']) {
+async function tryReadBody(id: EvidenceRead['id'], body: ReasonerTools['body']) {
   try {
     return { kind: 'body', body: await body(id) } as const;
   } catch (error) {

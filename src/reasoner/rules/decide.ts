@@ -42,7 +42,7 @@ export function decide<P>({ digest, board, target, playbooks }: Decision<P>): Ne
 const MEASURED_AFTER_MS = 12_000;
 
 function withoutCause<P>({ digest, board, target }: Omit<Decision<P>, 'playbooks'>): NextStep {
-  const undecided = undecidedWords(board);
+  const undecided = describeUndecidedCauses(board);
   if (undecided) return escalate(undecided);
   const why = `nothing explains what is wrong with ${target}`;
   const ages = digest.violations.map(({ since }) => between(since, digest.at));
@@ -196,7 +196,7 @@ const escalate = (why: string): NextStep => ({ kind: 'escalate', why });
  * Describes the causes that the available signals cannot distinguish, and what would distinguish them. Returns `null`
  * if more access would not settle any remaining candidate.
  */
-function undecidedWords<P>(board: Board<P>): string | null {
+function describeUndecidedCauses<P>(board: Board<P>): string | null {
   const left = board.filter(({ assessment }) => assessment.status === 'open' && assessment.decidedBy);
   const deciders = [...new Set(left.flatMap(({ assessment }) => assessment.decidedBy ?? []))];
   const names = left.map(nameOf);

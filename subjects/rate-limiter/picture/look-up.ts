@@ -20,7 +20,7 @@ export const changedLimits = (picture: LimiterState): readonly LimitChange[] | n
   answering(picture)[0]?.said.changedLimits ?? null;
 
 /** Describes limit changes, for example `acme: 1/1000ms, was 10/1000ms`. */
-export const changeWords = (changes: readonly LimitChange[]): string =>
+export const describeLimitChanges = (changes: readonly LimitChange[]): string =>
   changes.map(({ key, was, now }) => `${key}: ${now}, was ${was}`).join('; ');
 
 /**

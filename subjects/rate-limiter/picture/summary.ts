@@ -1,8 +1,8 @@
 import { counted } from '../../../src/domain/render/story.js';
 import { summaryOf as ofRedis } from '../../redis/picture/summary.js';
-import { statusWords } from '../../shared/processes/status.js';
+import { describeProcessStatus } from '../../shared/processes/status.js';
 import type { LimiterNode, LimiterState } from '../picture.js';
-import { answering, changedLimits, changeWords, isCacheFull, isClockOff, statusOf } from './look-up.js';
+import { answering, changedLimits, describeLimitChanges, isCacheFull, isClockOff, statusOf } from './look-up.js';
 
 const MAX_LINES = 12;
 
@@ -14,9 +14,9 @@ export function summaryOf(picture: LimiterState): readonly string[] {
   const revisions = [...new Set(answer.map(({ said }) => said.revision.slice(0, 7)))];
   const lines = [
     `${answer.length} of ${nodes.filter(({ isSpare }) => !isSpare).length} nodes answer; revision ${revisions.join(', ') || 'unknown'}`,
-    ...nodes.filter((node) => !node.isSpare && statusOf(node) === null).map(silentWords),
+    ...nodes.filter((node) => !node.isSpare && statusOf(node) === null).map(describeUnresponsiveNode),
     clientsLine(picture) ?? 'the clients tell nothing',
-    ...(changes.length > 0 ? [`limits changed since the deploy: ${changeWords(changes)}`] : []),
+    ...(changes.length > 0 ? [`limits changed since the deploy: ${describeLimitChanges(changes)}`] : []),
     ...answer.filter(({ said }) => isCacheFull(said)).map(({ name }) => `the cache of ${name} is full`),
     ...answer
       .filter(({ said }) => isClockOff(said))
@@ -25,8 +25,8 @@ export function summaryOf(picture: LimiterState): readonly string[] {
   return [...lines, ...ofRedis(redis)].slice(0, MAX_LINES);
 }
 
-function silentWords({ name, status, witness }: LimiterNode): string {
-  const host = witness.known ? `; its host: ${statusWords(witness.value)}` : '';
+function describeUnresponsiveNode({ name, status, witness }: LimiterNode): string {
+  const host = witness.known ? `; its host: ${describeProcessStatus(witness.value)}` : '';
   if (!status.known) return `${name}: ${status.reason}${host}`;
   return `${name} does not answer (${'silent' in status.value ? status.value.silent : ''})${host}`;
 }

@@ -8,8 +8,8 @@ import {
   type NodeFacts,
 } from '../../shared/processes/assess.js';
 import { LABCTL } from '../../shared/processes/labctl.js';
-import { crashWords } from '../../shared/processes/relapse.js';
-import { statusWords } from '../../shared/processes/status.js';
+import { describeCrashLoop } from '../../shared/processes/relapse.js';
+import { describeProcessStatus } from '../../shared/processes/status.js';
 import { getReportedLog, getReportedStatus } from '../../shared/processes/told.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
 import { nodeNamed, statusOf } from '../picture/look-up.js';
@@ -66,8 +66,8 @@ function factsOf(facts: LimiterFacts, node: Target): NodeFacts {
 function assessLoop(facts: LimiterFacts, node: Target): Assessment {
   const { host } = factsOf(facts, node);
   if (!host.value) return open(0.2, host.why);
-  const words = `the host shows ${node} ${statusWords(host.value)}`;
-  const crash = crashWords(host.value);
+  const words = `the host shows ${node} ${describeProcessStatus(host.value)}`;
+  const crash = describeCrashLoop(host.value);
   if (crash === null) return refuted(words, { against: [host.id] });
   const log = getReportedLog(facts, LABCTL, processOf(node).log);
   const last = log.value?.lines.at(-1)?.slice(0, 200) ?? log.why;

@@ -2,7 +2,7 @@ import type { Call } from '../../../src/domain/diagnosis/query.js';
 import type { EvidenceId } from '../../../src/domain/ids.js';
 import type { Assessment, RepairPlan, Facts, CandidateCause } from '../../../src/subject/protocol.js';
 import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
-import { answering, changedLimits, changeWords, isCacheFull, isClockOff } from '../picture/look-up.js';
+import { answering, changedLimits, describeLimitChanges, isCacheFull, isClockOff } from '../picture/look-up.js';
 import type { LimiterState } from '../picture.js';
 import { buildLimitsQuery, buildNodeStatusQuery } from '../services.js';
 
@@ -30,8 +30,8 @@ const limitsChanged: LimiterCandidate = {
     const grounds = [cited(facts, buildLimitsQuery()), pictureId];
     if (changes.length === 0) return refuted('all limits are as deployed', { against: grounds });
     const hit = changes.filter(({ key }) => isInTrouble(picture, key));
-    if (hit.length === 0) return open(0.3, `${changeWords(changes)}, and those are served well`, { for: grounds });
-    return supported(0.97, changeWords(hit), { for: grounds });
+    if (hit.length === 0) return open(0.3, `${describeLimitChanges(changes)}, and those are served well`, { for: grounds });
+    return supported(0.97, describeLimitChanges(hit), { for: grounds });
   },
   cure: {
     title: 'put the limits back as they were deployed',
@@ -66,7 +66,7 @@ function cacheBroken(picture: LimiterState): LimiterCandidate {
       if (looks.length === 0) return open(0.3, 'no node tells how its cache is');
       if (now.length === 0) return refuted('each cache has room', { against: grounds });
       const names = now.map(({ name }) => name).join(', ');
-      return supported(0.97, `full: ${names}; ${loadWords(facts.picture)}`, { for: grounds });
+      return supported(0.97, `full: ${names}; ${describeRedisLoad(facts.picture)}`, { for: grounds });
     },
     ...(full.length > 0 && { cure: emptyCaches(full.map(({ name }) => name)) }),
   };
@@ -81,7 +81,7 @@ const emptyCaches = (nodes: readonly string[]): RepairPlan => ({
 });
 
 /** Describes the share of calls that reach Redis, for example `Redis is asked about 97 of 100 calls`. */
-function loadWords(picture: LimiterState): string {
+function describeRedisLoad(picture: LimiterState): string {
   const all = answering(picture).map(({ said }) => said.lately);
   const calls = all.reduce((sum, { allowed, refused, failed }) => sum + allowed + refused + failed, 0);
   const redisCalls = all.reduce((sum, lately) => sum + lately.redisCalls, 0);
@@ -117,9 +117,9 @@ function tooFewNodes(picture: LimiterState): LimiterCandidate {
     assess(facts): Assessment {
       const grounds = [...looks.map((look) => cited(facts, look)), facts.pictureId];
       const isFull = answering(facts.picture).some(({ said }) => isCacheFull(said));
-      if (isFull) return refuted(`${loadWords(facts.picture)}: more nodes would only ask more`, { against: grounds });
+      if (isFull) return refuted(`${describeRedisLoad(facts.picture)}: more nodes would only ask more`, { against: grounds });
       if (isServedInTime(facts.picture)) return refuted('calls are decided in time', { against: grounds });
-      return undecided(loadWords(facts.picture), 'the processors of the hosts of its nodes', { for: grounds });
+      return undecided(describeRedisLoad(facts.picture), 'the processors of the hosts of its nodes', { for: grounds });
     },
   };
 }

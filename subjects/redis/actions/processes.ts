@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
-import { relapseWords } from '../../shared/processes/relapse.js';
+import { describeRepeatedExit } from '../../shared/processes/relapse.js';
 import { allOf, no, yes } from '../../shared/verdicts/judged.js';
 import { serverNamed, witnessOf } from '../picture/look-up.js';
 import { whyNotStart } from '../picture/persistence.js';
@@ -39,7 +39,7 @@ function costsNoData(picture: RedisState, target: Target): CheckVerdict {
  */
 function endedAgain(picture: RedisState, target: Target, runs: number): string | null {
   const witness = witnessOf(picture, target);
-  const words = witness.known ? relapseWords(witness.value, Math.max(witness.value.starts ?? 1, 1 + runs)) : null;
+  const words = witness.known ? describeRepeatedExit(witness.value, Math.max(witness.value.starts ?? 1, 1 + runs)) : null;
   return words && `${target} was ${words}: a further start needs a person`;
 }
 

@@ -4,7 +4,7 @@ import type { HealthCheck } from '../../../src/subject/protocol.js';
 import { broken, checkEach, type Finding, HOLDS, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
 import { lastInfo, limitsOf, primariesOf, serversOf } from '../picture/look-up.js';
 import { refusalOf } from '../picture/refusals.js';
-import { bytesWords } from '../picture/words.js';
+import { formatBytes } from '../picture/words.js';
 import type { RedisState, Server } from '../picture.js';
 
 type RedisHealthCheck = HealthCheck<RedisState>;
@@ -93,7 +93,7 @@ export const keepsKeys: RedisHealthCheck = {
       if (lately.evictedKeys === 0 || isCache) return HOLDS;
       return broken(
         'high',
-        `${name} evicted ${lately.evictedKeys} keys: ${bytesWords(maxBytes)} are not enough (${policy})`,
+        `${name} evicted ${lately.evictedKeys} keys: ${formatBytes(maxBytes)} are not enough (${policy})`,
       );
     }),
 };

@@ -1,6 +1,6 @@
 import { instant, type Target } from '../../../src/domain/ids.js';
 import type { ProfileName } from '../../../src/domain/profile.js';
-import { busyWords, isTooSlowFor, type SlowdownWatch, startSlowdownWatch } from '../../../src/host/slowdown.js';
+import { describeSlowdown, isTooSlowFor, type SlowdownWatch, startSlowdownWatch } from '../../../src/host/slowdown.js';
 import type { SubjectObserver, Tier } from '../../../src/subject/protocol.js';
 import type { StatusOf } from '../../shared/processes/look.js';
 import type { Service } from '../../shared/processes/manager.js';
@@ -66,7 +66,7 @@ export function createRedisObserver(options: RedisObserverOptions): SubjectObser
         ...{ at, profile },
         ...compose({ ...found, at, statusOf, sets: setsOf(copiesIn(found)) }),
         ...(unitsOf && { units: unitsOf(found.nodes) }),
-        ...(isTooSlowFor(profile, slower) && { busy: busyWords(slower) }),
+        ...(isTooSlowFor(profile, slower) && { busy: describeSlowdown(slower) }),
       };
       await remember(looks);
       return last;

@@ -7,7 +7,7 @@ import { returnOf } from '../picture/persistence.js';
 import type { RedisState, Server } from '../picture.js';
 import { PROFILES } from '../profiles.js';
 import type { RedisSettings } from '../settings.js';
-import { observeRedisOnce, sizeWords } from './look-at.js';
+import { observeRedisOnce, describeDeployment } from './look-at.js';
 import { rightsFinding } from './rights.js';
 import { sentinelsFinding } from './unknown-sentinels.js';
 
@@ -38,7 +38,7 @@ function serversFinding(name: string, picture: RedisState): Finding {
     if (!reach.known) return [`${node}: ${reach.reason}`];
     return reach.value.kind === 'answers' ? [] : [`${node}: ${reach.value.why}`];
   });
-  const words = [sizeWords(picture), ...silent].join('; ');
+  const words = [describeDeployment(picture), ...silent].join('; ');
   return silent.length === 0 ? ok(`${name} servers`, words) : unreachable(`${name} servers`, words);
 }
 

@@ -42,7 +42,7 @@ const whyNot = ({ servers, sentinels }: RedisState): string =>
     .join('; ');
 
 /** Describes a deployment, for example `redis 7.4.7, 2 servers, 3 Sentinels`. */
-export function sizeWords(picture: RedisState): string {
+export function describeDeployment(picture: RedisState): string {
   const { servers, sentinels, cluster } = picture;
   const versions = servers
     .flatMap((server) => lastInfo(server) ?? [])

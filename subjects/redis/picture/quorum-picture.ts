@@ -1,7 +1,7 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { Verdict } from '../../../src/domain/monitor/reading.js';
 import type { Group, Member, QuorumState } from '../../../src/policy/quorum-picture.js';
-import { statusWords } from '../../shared/processes/status.js';
+import { describeProcessStatus } from '../../shared/processes/status.js';
 import type { RedisState, Sentinel, Server } from '../picture.js';
 import { doesAnswer, isSilent, lastInfo, serversOf, setsIn } from './look-up.js';
 
@@ -69,7 +69,7 @@ function isAlive(node: Server | Sentinel): Verdict {
 
 function troubleOf(node: Server | Sentinel): string | null {
   const { name, reach, witness } = node;
-  if (witness.known && witness.value.state !== 'running') return `${name} ${statusWords(witness.value)}`;
+  if (witness.known && witness.value.state !== 'running') return `${name} ${describeProcessStatus(witness.value)}`;
   if (reach.known && reach.value.kind !== 'answers') return `${name} does not answer (${reach.value.why})`;
   if (!('info' in node)) return null;
   const link = node.info.known ? node.info.value.primary : null;

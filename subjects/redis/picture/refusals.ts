@@ -1,5 +1,5 @@
 import type { Server } from '../picture.js';
-import { bytesWords } from './words.js';
+import { formatBytes } from './words.js';
 
 export type RefusedFor = 'memory' | 'snapshot' | 'replicas';
 
@@ -22,7 +22,7 @@ export function refusalOf(server: Server): RefusedWrites | null {
   if (isFull || (got && got.OOM > 0))
     return {
       kind: 'memory',
-      words: `${bytesWords(memory.usedBytes)} of ${bytesWords(memory.maxBytes)} are used (OOM)`,
+      words: `${formatBytes(memory.usedBytes)} of ${formatBytes(memory.maxBytes)} are used (OOM)`,
     };
   const isStopped = persistence.isRdbFailing && set['stop-writes-on-bgsave-error'] === 'yes' && set.save !== '';
   if (isStopped || (got && got.MISCONF > 0)) return { kind: 'snapshot', words: 'it cannot write snapshots (MISCONF)' };

@@ -1,26 +1,26 @@
 import { isNotAvailable } from '../../../src/domain/diagnosis/evidence.js';
 import type { Target } from '../../../src/domain/ids.js';
 import { counted } from '../../../src/domain/render/story.js';
-import { statusWords } from '../../shared/processes/status.js';
-import { ageWords } from '../../shared/verdicts/age.js';
+import { describeProcessStatus } from '../../shared/processes/status.js';
+import { formatAge } from '../../shared/verdicts/age.js';
 import type { RedisState, Sentinel, Server } from '../picture.js';
 import { doesAnswer, isSilent, lastInfo, primariesOf, serversOf, setsIn, watchedAs } from './look-up.js';
 import { refusalOf } from './refusals.js';
-import { bytesWords } from './words.js';
+import { formatBytes } from './words.js';
 
 const MAX_LINES = 12;
 
 /** Summarises the state in at most 12 lines: how many nodes respond, any problems, then each set's roles and data. */
 export function summaryOf(picture: RedisState): readonly string[] {
   const { servers, sentinels } = picture;
-  const amiss = [...servers, ...sentinels].filter((node) => !doesAnswer(node)).map(silentWords);
+  const amiss = [...servers, ...sentinels].filter((node) => !doesAnswer(node)).map(describeUnresponsiveNode);
   const lines = [
     headline(picture),
     ...amiss,
-    ...clusterWords(picture),
+    ...describeCluster(picture),
     ...setsIn(picture)
       .filter((set) => serversOf(picture, set).some(lastInfo))
-      .map((set) => setWords(picture, set)),
+      .map((set) => describeReplicaSet(picture, set)),
   ];
   const changes = servers.flatMap(({ name, changes: all }) =>
     all.map((change) => `${name}: ${change.name} is \`${change.now}\` since ${change.at}, and was \`${change.was}\``),
@@ -43,14 +43,14 @@ function headline({ servers, sentinels }: RedisState): string {
   return `${of(servers)} servers answer${unchecked(servers)}${others}; ${[...new Set(versions)].join(', ') || 'of unknown version'}`;
 }
 
-function silentWords({ name, reach, witness }: Server | Sentinel): string {
-  const host = witness.known ? `; its host: ${statusWords(witness.value)}` : '';
+function describeUnresponsiveNode({ name, reach, witness }: Server | Sentinel): string {
+  const host = witness.known ? `; its host: ${describeProcessStatus(witness.value)}` : '';
   if (!reach.known)
     return isNotAvailable(reach.reason) ? `${name} cannot be asked from here` : `${name}: ${reach.reason}`;
   return reach.value.kind === 'answers' ? name : `${name} does not answer (${reach.value.why})${host}`;
 }
 
-function clusterWords({ cluster }: RedisState): readonly string[] {
+function describeCluster({ cluster }: RedisState): readonly string[] {
   if (cluster === null) return [];
   if (!cluster.known) return [`the cluster cannot be read: ${cluster.reason}`];
   const { isOk, uncoveredSlots } = cluster.value;
@@ -58,31 +58,31 @@ function clusterWords({ cluster }: RedisState): readonly string[] {
 }
 
 /** Describes a set's primary with its key count and memory, its replicas, and its Sentinel name. */
-function setWords(picture: RedisState, set: Target): string {
-  const primaries = primariesOf(picture, set).map((server) => `${server.name} takes writes (${holdsWords(server)})`);
+function describeReplicaSet(picture: RedisState, set: Target): string {
+  const primaries = primariesOf(picture, set).map((server) => `${server.name} takes writes (${describeServerData(server)})`);
   const replicas = serversOf(picture, set).filter(({ info }) => info.known && info.value.role === 'replica');
   const [watched] = watchedAs(picture, set);
   const isAnyUnread = serversOf(picture, set).some((server) => !server.info.known && !isSilent(server));
   const noPrimary = isAnyUnread ? `the primary of ${set} is unknown` : `nobody of ${set} takes writes`;
   return [
     ...(primaries.length > 0 ? primaries : [noPrimary]),
-    ...replicas.map(replicaWords),
+    ...replicas.map(describeReplica),
     ...(watched ? [`Sentinel calls it ${watched.name} (${watched.flags.join(', ')})`] : []),
   ].join(', ');
 }
 
-function holdsWords(server: Server): string {
+function describeServerData(server: Server): string {
   const info = lastInfo(server);
   if (!info) return 'it says nothing';
   const { usedBytes, maxBytes } = info.memory;
-  const memory = `${bytesWords(usedBytes)}${maxBytes > 0 ? ` of ${bytesWords(maxBytes)}` : ''}`;
+  const memory = `${formatBytes(usedBytes)}${maxBytes > 0 ? ` of ${formatBytes(maxBytes)}` : ''}`;
   const refusal = refusalOf(server);
   return [`${counted(info.keys, 'key')}`, memory, ...(refusal ? [`refuses them: ${refusal.words}`] : [])].join(', ');
 }
 
-function replicaWords(server: Server): string {
+function describeReplica(server: Server): string {
   const link = lastInfo(server)?.primary;
   if (!link || link.isUp) return `${server.name} follows`;
-  const since = link.silentS === null ? '' : ` for ${ageWords(link.silentS * 1_000)}`;
+  const since = link.silentS === null ? '' : ` for ${formatAge(link.silentS * 1_000)}`;
   return link.isSyncing ? `${server.name} copies everything` : `${server.name} has no link to ${link.address}${since}`;
 }

@@ -7,7 +7,7 @@ import { redisCall } from '../commands.js';
 import { changeOf, settingTarget } from '../picture/changes.js';
 import { lastInfo, primariesOf, serverNamed } from '../picture/look-up.js';
 import { refusalOf } from '../picture/refusals.js';
-import { bytesWords } from '../picture/words.js';
+import { formatBytes } from '../picture/words.js';
 import type { RedisState, Server, SettingName } from '../picture.js';
 import { processOf } from '../processes.js';
 import { citationOf, logOf, type RedisFacts } from './answers.js';
@@ -27,7 +27,7 @@ export const listWriteCandidates = (name: Target, picture: RedisState): readonly
   ofServer({ cause: 'memory-full', target: name, section: 'memory' }, (server) => {
     const { usedBytes, maxBytes } = lastInfo(server)?.memory ?? { usedBytes: 0, maxBytes: 0 };
     const isFull = refusalOf(server)?.kind === 'memory' || (server.lately?.evictedKeys ?? 0) > 0;
-    return { isSo: isFull, words: `${bytesWords(usedBytes)} of ${bytesWords(maxBytes)} are used` };
+    return { isSo: isFull, words: `${formatBytes(usedBytes)} of ${formatBytes(maxBytes)} are used` };
   }),
   ofServer({ cause: 'replicas-missing', target: name, section: 'replication' }, (server) => ({
     isSo: refusalOf(server)?.kind === 'replicas',

@@ -25,10 +25,10 @@ function maskedJson(body: string): string | null {
 /** Redacts an entry of the form `[id, time, microseconds, [command, ...arguments], client, client name]`. */
 function maskedEntry(entry: unknown): unknown {
   const [id, time, micros, words, client] = Array.isArray(entry) ? entry : [];
-  return [Number(id), Number(time), Number(micros), maskedWords(Array.isArray(words) ? words.map(String) : []), client];
+  return [Number(id), Number(time), Number(micros), maskCommand(Array.isArray(words) ? words.map(String) : []), client];
 }
 
-function maskedWords([command = '', first = '', ...others]: readonly string[]): readonly string[] {
+function maskCommand([command = '', first = '', ...others]: readonly string[]): readonly string[] {
   const name = /^[a-z][a-z.|_-]{1,30}$/i.test(command) ? command : '…';
   if (/^[0-9a-f]{40}$/.test(first)) return [name, first, `(${others.length} arguments)`];
   return [name, `(${others.length + (first === '' ? 0 : 1)} arguments)`];

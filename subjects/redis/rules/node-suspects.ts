@@ -2,8 +2,8 @@ import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { Target } from '../../../src/domain/ids.js';
 import type { Assessment, CandidateCause } from '../../../src/subject/protocol.js';
 import { assessCutOff, assessDead, assessFrozen, assessStopped } from '../../shared/processes/assess.js';
-import { crashWords } from '../../shared/processes/relapse.js';
-import { statusWords } from '../../shared/processes/status.js';
+import { describeCrashLoop } from '../../shared/processes/relapse.js';
+import { describeProcessStatus } from '../../shared/processes/status.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
 import { redisCall } from '../commands.js';
@@ -106,9 +106,9 @@ function primaryLost(node: Target, picture: RedisState): RedisCandidate {
 function assessLoop(facts: RedisFacts, node: Target): Assessment {
   const { host } = factsOf(facts, node);
   if (!host.value) return open(0.2, host.why);
-  const words = `the host shows ${node} ${statusWords(host.value)}`;
+  const words = `the host shows ${node} ${describeProcessStatus(host.value)}`;
   const log = logOf(facts, node);
-  const crash = crashWords(host.value, host.value.starts ?? 1 + (log.value?.restarts ?? 0));
+  const crash = describeCrashLoop(host.value, host.value.starts ?? 1 + (log.value?.restarts ?? 0));
   if (crash === null) return refuted(words, { against: [host.id] });
   return supported(0.95, `${words}, ${crash}; its log: ${log.value?.lines.at(-1)?.slice(0, 200) ?? log.why}`, {
     for: [host.id, log.id],
@@ -118,7 +118,7 @@ function assessLoop(facts: RedisFacts, node: Target): Assessment {
 function assessAccess({ picture, pictureId }: RedisFacts, node: Target): Assessment {
   const reach = nodeNamed(picture, node)?.reach;
   if (!reach?.known) return open(0.1, 'it was not asked');
-  if (reach.value.kind !== 'refuses' || busyWords(reach.value))
+  if (reach.value.kind !== 'refuses' || getBusyError(reach.value))
     return refuted('it refuses nobody who asks', { against: [pictureId] });
   return supported(0.97, `it answers: ${reach.value.why}`, { for: [pictureId] });
 }
@@ -126,7 +126,7 @@ function assessAccess({ picture, pictureId }: RedisFacts, node: Target): Assessm
 function assessBusy({ picture, pictureId }: RedisFacts, node: Target): Assessment {
   const reach = nodeNamed(picture, node)?.reach;
   if (!reach?.known) return open(0.1, 'it was not asked');
-  const words = busyWords(reach.value);
+  const words = getBusyError(reach.value);
   if (!words) return refuted('it does not say that it is busy', { against: [pictureId] });
   return supported(0.97, `it answers: ${words}`, { for: [pictureId] });
 }
@@ -134,7 +134,7 @@ function assessBusy({ picture, pictureId }: RedisFacts, node: Target): Assessmen
 /**
  * Returns the `BUSY` error, which a server sends to all clients once a script has run for 5 s (`busy-reply-threshold`).
  */
-const busyWords = (reach: Reach): string | null =>
+const getBusyError = (reach: Reach): string | null =>
   reach.kind === 'refuses' && reach.why.startsWith('BUSY ') ? reach.why : null;
 
 /** Causes that are possible only while a process is listening. */

@@ -57,7 +57,7 @@ export const isFlapping = (link: UnsteadyLink): boolean => link.losses >= OFTEN 
  * Describes an unstable link, for example `host0 of kv-3 lost its link 4 times in five minutes, at most 14 s apart, and
  * has had it for 3 s`.
  */
-export const linkWords = (host: string, { device, losses, everyS, steadyS }: UnsteadyLink): string =>
+export const describeUnstableLink = (host: string, { device, losses, everyS, steadyS }: UnsteadyLink): string =>
   `${device} of ${host} lost its link ${losses} times in five minutes, at most ${everyS} s apart, and has had it for ${steadyS} s`;
 
 const TAKES_DOWN = 'ip link set .*down|ifdown|ethtool -r';

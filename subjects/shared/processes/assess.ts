@@ -1,8 +1,8 @@
 import { between, type EvidenceId, type Instant, type Target } from '../../../src/domain/ids.js';
 import type { Assessment } from '../../../src/subject/protocol.js';
 import { open, refuted, supported, tooEarly } from '../verdicts/assessment.js';
-import { crashWords } from './relapse.js';
-import { type ProcessStatus, statusWords } from './status.js';
+import { describeCrashLoop } from './relapse.js';
+import { type ProcessStatus, describeProcessStatus } from './status.js';
 import type { ReportedFact } from './told.js';
 
 /**
@@ -19,10 +19,10 @@ export interface NodeFacts {
 /** Assesses the hypothesis that the process exited unexpectedly and that starting it may help. */
 export function assessDead({ node, host, doesAnswer, pictureId }: NodeFacts): Assessment {
   if (!host.value) return open(0.4, host.why);
-  const words = `the host shows ${node} ${statusWords(host.value)}`;
+  const words = `the host shows ${node} ${describeProcessStatus(host.value)}`;
   const isDead = host.value.state === 'exited' && !host.value.stoppedByRequest;
   if (!isDead) return refuted(words, { against: [host.id] });
-  const crash = crashWords(host.value);
+  const crash = describeCrashLoop(host.value);
   if (crash !== null) return refuted(`no start helps: ${crash}`, { against: [host.id] });
   if (host.value.startsAgain) return tooEarly(0.6, `${words}, and is about to start it again`, { for: [host.id] });
   if (doesAnswer) return open(0.4, `${words}, yet it answers our client`, { for: [host.id], against: [pictureId] });
@@ -32,7 +32,7 @@ export function assessDead({ node, host, doesAnswer, pictureId }: NodeFacts): As
 /** Assesses the hypothesis that the process exists but is frozen. */
 export function assessFrozen({ node, host, doesAnswer, pictureId }: NodeFacts): Assessment {
   if (!host.value) return open(0.3, host.why);
-  const words = `the host shows ${node} ${statusWords(host.value)}`;
+  const words = `the host shows ${node} ${describeProcessStatus(host.value)}`;
   if (host.value.state === 'paused') return supported(0.95, words, { for: [host.id, pictureId] });
   if (host.value.state === 'exited') return refuted(words, { against: [host.id] });
   if (doesAnswer) return refuted(`${words} and it answers our client`, { against: [host.id, pictureId] });
@@ -52,7 +52,7 @@ export function whileStarting({ node, host, doesAnswer }: NodeFacts, at: Instant
   if (doesAnswer || host.value?.state !== 'running' || host.value.startedAt === null) return null;
   // The host's clock may be ahead.
   if (Math.abs(between(host.value.startedAt, at)) >= STARTING_MS) return null;
-  return tooEarly(0.4, `the host shows ${node} ${statusWords(host.value)}, which has just started`, { for: [host.id] });
+  return tooEarly(0.4, `the host shows ${node} ${describeProcessStatus(host.value)}, which has just started`, { for: [host.id] });
 }
 
 /**
@@ -64,7 +64,7 @@ export function assessCutOff(facts: NodeFacts, at: Instant): Assessment {
   const { node, host, doesAnswer, pictureId } = facts;
   if (doesAnswer) return refuted(`${node} answers our client`, { against: [pictureId] });
   if (!host.value) return open(0.3, host.why);
-  const words = `the host shows ${node} ${statusWords(host.value)}`;
+  const words = `the host shows ${node} ${describeProcessStatus(host.value)}`;
   if (host.value.state !== 'running') return refuted(words, { against: [host.id] });
   return (
     whileStarting(facts, at) ??
@@ -75,7 +75,7 @@ export function assessCutOff(facts: NodeFacts, at: Instant): Assessment {
 /** Assesses the hypothesis that the process was stopped deliberately. */
 export function assessStopped({ node, host }: Pick<NodeFacts, 'node' | 'host'>): Assessment {
   if (!host.value) return open(0.2, host.why);
-  const words = `the host shows ${node} ${statusWords(host.value)}`;
+  const words = `the host shows ${node} ${describeProcessStatus(host.value)}`;
   const isStopped = host.value.state === 'exited' && host.value.stoppedByRequest;
   return isStopped ? supported(0.97, words, { for: [host.id] }) : refuted(words, { against: [host.id] });
 }

@@ -1,4 +1,4 @@
-import { ageWords } from '../verdicts/age.js';
+import { formatAge } from '../verdicts/age.js';
 import type { ProcessStatus } from './status.js';
 
 /** A process that exits within this time never got to serve, and the same problem will end its next start too. */
@@ -15,20 +15,20 @@ const OWN_SIGNALS = ['SIGABRT', 'SIGBUS', 'SIGILL', 'SIGSEGV'];
  * Describes a crash loop, in which a process was started at least twice and crashed soon after the last start. Returns
  * `null` otherwise. A single exit proves nothing, because it may have been a one-off.
  */
-export const crashWords = (status: ProcessStatus, starts = status.starts ?? 1): string | null =>
-  isOwnEnd(status) ? relapseWords(status, starts) : null;
+export const describeCrashLoop = (status: ProcessStatus, starts = status.starts ?? 1): string | null =>
+  isOwnEnd(status) ? describeRepeatedExit(status, starts) : null;
 
 /**
  * Like `crashWords`, but for any exit that was not requested.
  *
  * @param starts - Number of known starts, because a service manager may not count them all.
  */
-export function relapseWords(status: ProcessStatus, starts: number): string | null {
+export function describeRepeatedExit(status: ProcessStatus, starts: number): string | null {
   const { state, stoppedByRequest, startedAt, finishedAt } = status;
   if (state !== 'exited' || stoppedByRequest || finishedAt === null || starts < 2) return null;
   const livedMs = Date.parse(finishedAt) - Date.parse(startedAt);
   const isSoon = livedMs <= (isOwnEnd(status) ? SOON_MS : AT_ONCE_MS);
-  return isSoon ? `started ${starts} times, died again ${ageWords(livedMs)} after the last` : null;
+  return isSoon ? `started ${starts} times, died again ${formatAge(livedMs)} after the last` : null;
 }
 
 const isOwnEnd = ({ signal }: ProcessStatus): boolean => signal === null || OWN_SIGNALS.includes(signal);

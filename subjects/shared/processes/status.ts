@@ -24,7 +24,7 @@ export interface ProcessStatus {
 }
 
 /** Describes a status, for example `running (pid 4711)`, `exited 137, died` or `exited 0, stopped by request`. */
-export function statusWords({ state, pid, exitCode, stoppedByRequest }: ProcessStatus): string {
+export function describeProcessStatus({ state, pid, exitCode, stoppedByRequest }: ProcessStatus): string {
   if (state !== 'exited') return `${state} (pid ${pid ?? '-'})`;
   return `exited ${exitCode ?? '-'}, ${stoppedByRequest ? 'stopped by request' : 'died'}`;
 }

@@ -1,5 +1,5 @@
 /** `11 s`, `0.8 s`, `3 min`, `24 h`, `3 days`: ages as a person says them. */
-export function ageWords(ms: number): string {
+export function formatAge(ms: number): string {
   if (ms < 1_000) return `${(Math.max(0, ms) / 1_000).toFixed(1)} s`;
   if (ms < 120_000) return `${Math.round(ms / 1_000)} s`;
   if (ms < 120 * 60_000) return `${Math.round(ms / 60_000)} min`;

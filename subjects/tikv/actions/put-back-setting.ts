@@ -4,7 +4,7 @@ import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
 import { type ChangedSetting, RELOAD } from '../../shared/host-diagnostics/setting.js';
 import { asideOf, moveOf } from '../../shared/host-diagnostics/volume.js';
 import { no, unknown, yes } from '../../shared/verdicts/judged.js';
-import { settingsOf, settingWords } from '../picture/settings.js';
+import { settingsOf, describeChangedSetting } from '../picture/settings.js';
 import { hostStateOf } from '../picture/volumes.js';
 import type { TikvState } from '../picture.js';
 import { asRoot, nodeIn, thingIn } from './on-host.js';
@@ -38,5 +38,5 @@ const find = (picture: TikvState, target: Target): ChangedSetting | undefined =>
 function stands(picture: TikvState, target: Target): CheckVerdict {
   if (hostStateOf(picture, nodeIn(target)) === null) return unknown(`how ${nodeIn(target)} is run is not known`);
   const found = find(picture, target);
-  return found ? yes(settingWords(found)) : no(`no such setting of ${nodeIn(target)} changed lately`);
+  return found ? yes(describeChangedSetting(found)) : no(`no such setting of ${nodeIn(target)} changed lately`);
 }

@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
-import { relapseWords } from '../../shared/processes/relapse.js';
+import { describeRepeatedExit } from '../../shared/processes/relapse.js';
 import { allOf, no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { pdNamed, storeNamed, witnessOf } from '../picture/look-up.js';
 import type { TikvState } from '../picture.js';
@@ -51,7 +51,7 @@ export const startPdMember: Action<TikvState> = {
  */
 function endedAgain(picture: TikvState, target: Target, runs: number): string | null {
   const witness = witnessOf(picture, target);
-  const words = witness.known ? relapseWords(witness.value, Math.max(witness.value.starts ?? 1, 1 + runs)) : null;
+  const words = witness.known ? describeRepeatedExit(witness.value, Math.max(witness.value.starts ?? 1, 1 + runs)) : null;
   return words && `${target} was ${words}: a further start needs a person`;
 }
 

@@ -1,20 +1,20 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { CheckVerdict } from '../../../src/subject/protocol.js';
-import { statusWords } from '../../shared/processes/status.js';
-import { ageWords } from '../../shared/verdicts/age.js';
+import { describeProcessStatus } from '../../shared/processes/status.js';
+import { formatAge } from '../../shared/verdicts/age.js';
 import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { describeClusterIdChange } from '../picture/cluster-id.js';
 import { doesAnswer, pdNamed, reachOf, storeNamed, timesOf, witnessOf } from '../picture/look-up.js';
 import { isFreshlyUp, pdOpinionOf, youthOfLeader } from '../picture/pd-opinion.js';
-import { isUnchecked, membersInQuorum, memberWords, pdMajority } from '../picture/pd-quorum.js';
-import { reachWords } from '../picture/words.js';
+import { isUnchecked, membersInQuorum, describePdMember, pdMajority } from '../picture/pd-quorum.js';
+import { describeReachability } from '../picture/words.js';
 import type { TikvState } from '../picture.js';
 
 /** Checks that the host reports the process as running, not exited or frozen. */
 export function witnessRuns(picture: TikvState, node: Target): CheckVerdict {
   const witness = witnessOf(picture, node);
   if (!witness.known) return unknown(`no host status of ${node}: ${witness.reason}`);
-  const words = `the host shows ${node} ${statusWords(witness.value)}`;
+  const words = `the host shows ${node} ${describeProcessStatus(witness.value)}`;
   return witness.value.state === 'running' ? yes(words) : no(words);
 }
 
@@ -22,7 +22,7 @@ export function witnessRuns(picture: TikvState, node: Target): CheckVerdict {
 export function portAnswers(picture: TikvState, node: Target): CheckVerdict {
   const reach = reachOf(picture, node);
   if (!reach.known) return unknown(`our client did not ask ${node}: ${reach.reason}`);
-  return doesAnswer(reach.value) ? yes(`${node} answers our client`) : no(`${node}: ${reachWords(reach.value)}`);
+  return doesAnswer(reach.value) ? yes(`${node} answers our client`) : no(`${node}: ${describeReachability(reach.value)}`);
 }
 
 /** Checks that PD reports the store as Up and that its heartbeat is fresh. */
@@ -32,7 +32,7 @@ export function pdCallsUp(picture: TikvState, name: Target): CheckVerdict {
   const opinion = pdOpinionOf(picture, store);
   if (opinion.kind === 'unknown') return unknown(`${name}: ${opinion.why}`);
   if (opinion.kind === 'unlisted') return no(`PD does not list ${name}`);
-  const age = opinion.silentMs === null ? 'without any heartbeat' : `heartbeat ${ageWords(opinion.silentMs)} ago`;
+  const age = opinion.silentMs === null ? 'without any heartbeat' : `heartbeat ${formatAge(opinion.silentMs)} ago`;
   const words = `PD calls ${name} ${opinion.store.state}, ${age}`;
   return isFreshlyUp(picture, opinion) ? yes(words) : no(words);
 }
@@ -79,7 +79,7 @@ export function majorityRuns(picture: TikvState): CheckVerdict {
 export function memberInQuorum(picture: TikvState, name: Target): CheckVerdict {
   const member = pdNamed(picture, name);
   if (!member) return unknown(`${name} is not in the cluster state`);
-  const words = memberWords(member);
+  const words = describePdMember(member);
   if (isUnchecked(member)) return unknown(words);
   return member.quorum.known && member.quorum.value.healthy ? yes(words) : no(words);
 }

@@ -1,15 +1,15 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { CheckVerdict } from '../../../src/subject/protocol.js';
-import { isFlapping, linkWords } from '../../shared/host-diagnostics/link.js';
+import { isFlapping, describeUnstableLink } from '../../shared/host-diagnostics/link.js';
 import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { freeRatioOf } from '../picture/free-space.js';
 import { storeNamed } from '../picture/look-up.js';
 import { checkObstacles, type ObstacleKind } from '../picture/obstacles.js';
-import { brakesIn, brakeWords, foreignSchedulers } from '../picture/orders.js';
-import { wayOf, wayWords } from '../picture/round-trips.js';
+import { brakesIn, describeSchedulingBlocker, foreignSchedulers } from '../picture/orders.js';
+import { wayOf, describeNetworkQuality } from '../picture/round-trips.js';
 import { networkTroubleOf, serviceOf, slowRiseOf } from '../picture/trends.js';
 import { hostStateOf } from '../picture/volumes.js';
-import { clientPortWords } from '../picture/words.js';
+import { describeClientPort } from '../picture/words.js';
 import type { TikvState } from '../picture.js';
 import { PROFILES } from '../profiles.js';
 
@@ -43,7 +43,7 @@ export function notInTheWay(picture: TikvState, node: Target, kind: ObstacleKind
 export function packetsQuick(picture: TikvState, node: Target): CheckVerdict {
   const way = wayOf(picture, node);
   if (!way) return yes('hosts do not tell how long their round trips take');
-  return way.isSlow || way.isLossy ? no(wayWords(node, way)) : yes(wayWords(node, way));
+  return way.isSlow || way.isLossy ? no(describeNetworkQuality(node, way)) : yes(describeNetworkQuality(node, way));
 }
 
 /** Checks that no network interface on the node's host is flapping. */
@@ -52,7 +52,7 @@ export function keepsItsLink(picture: TikvState, node: Target): CheckVerdict {
   const links = hostStateOf(picture, node)?.links;
   if (!links) return unknown(`the links of the host of ${node} cannot be seen`);
   const flapping = links.find(isFlapping);
-  return flapping ? no(linkWords(node, flapping)) : yes(`the host of ${node} keeps its link`);
+  return flapping ? no(describeUnstableLink(node, flapping)) : yes(`the host of ${node} keeps its link`);
 }
 
 /** Checks that this store's `slow_score` in PD is not elevated. */
@@ -76,7 +76,7 @@ export function servesFast(picture: TikvState, store: Target): CheckVerdict {
 export function clientPortOpen(picture: TikvState, name: Target): CheckVerdict {
   const door = storeNamed(picture, name)?.clientPort;
   if (!door?.known) return unknown(`client port of ${name}: ${door?.reason ?? 'it is no store'}`);
-  const words = `client port of ${name}: ${clientPortWords(door.value)}`;
+  const words = `client port of ${name}: ${describeClientPort(door.value)}`;
   return door.value.kind === 'open' ? yes(words) : no(words);
 }
 
@@ -97,5 +97,5 @@ export function noForeignScheduler({ vitals: { scheduling } }: TikvState): Check
 export function schedulesFreely(picture: TikvState): CheckVerdict {
   const brakes = brakesIn(picture);
   if (brakes === null) return unknown('limits and pauses of PD are not known');
-  return brakes.length === 0 ? yes('nothing keeps PD from scheduling') : no(brakes.map(brakeWords).join(', '));
+  return brakes.length === 0 ? yes('nothing keeps PD from scheduling') : no(brakes.map(describeSchedulingBlocker).join(', '));
 }

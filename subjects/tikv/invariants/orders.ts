@@ -1,8 +1,8 @@
 import type { Reading } from '../../../src/domain/monitor/reading.js';
 import type { HealthCheck } from '../../../src/subject/protocol.js';
 import { asOld, broken, checkOf, type Finding, HOLDS, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
-import { IMPORT_WORDS, isImportLike } from '../picture/maintenance.js';
-import { brakesIn, brakeWords, forgottenSchedulers } from '../picture/orders.js';
+import { IMPORT_PAUSE_NOTE, isImportLike } from '../picture/maintenance.js';
+import { brakesIn, describeSchedulingBlocker, forgottenSchedulers } from '../picture/orders.js';
 import type { TikvState } from '../picture.js';
 
 /**
@@ -19,8 +19,8 @@ export const ordersAsShipped: HealthCheck<TikvState> = {
     const { schedulers, paused, limits } = picture.vitals.scheduling;
     const foreign = forgottenSchedulers(picture);
     const brakes = brakesIn(picture);
-    const words = [...(foreign ?? []).map((name) => `${name} was added`), ...(brakes ?? []).map(brakeWords)];
-    if (isImportLike(picture)) words.push(IMPORT_WORDS);
+    const words = [...(foreign ?? []).map((name) => `${name} was added`), ...(brakes ?? []).map(describeSchedulingBlocker)];
+    if (isImportLike(picture)) words.push(IMPORT_PAUSE_NOTE);
     const finding = findingOf(words, foreign !== null && brakes !== null, [schedulers, limits, paused]);
     return asOld(checkOf('orders-as-shipped', 'cluster', finding), schedulers, paused, limits);
   },

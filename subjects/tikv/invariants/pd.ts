@@ -3,8 +3,8 @@ import type { HealthCheck } from '../../../src/subject/protocol.js';
 import { broken, checkEach, checkOf, type Finding, HOLDS, UNKNOWN } from '../../shared/verdicts/check.js';
 import { describeClusterIdChange } from '../picture/cluster-id.js';
 import { ageIn, doesAnswer, timesOf } from '../picture/look-up.js';
-import { isUnchecked, membersInQuorum, memberWords, pdMajority } from '../picture/pd-quorum.js';
-import { reachWords } from '../picture/words.js';
+import { isUnchecked, membersInQuorum, describePdMember, pdMajority } from '../picture/pd-quorum.js';
+import { describeReachability } from '../picture/words.js';
 import type { PdMember, TikvState } from '../picture.js';
 import { findingOfGap } from './in-time.js';
 
@@ -68,7 +68,7 @@ function memberFinding({ name, reach, quorum }: PdMember, picture: TikvState): F
     return quorum.value.healthy ? HOLDS : broken('high', `${name} is ${quorum.value.reason}`);
   if (!reach.known) return findingOfGap(reach, picture);
   if (doesAnswer(reach.value)) return HOLDS;
-  return broken('high', `${name} does not answer (${reachWords(reach.value)})`);
+  return broken('high', `${name} does not answer (${describeReachability(reach.value)})`);
 }
 
 function quorumFinding(picture: TikvState): Finding {
@@ -89,7 +89,7 @@ function quorumFinding(picture: TikvState): Finding {
       : broken('critical', `PD has a quorum but cannot be read (${leadership.reason})`);
   return broken(
     'critical',
-    `PD has no quorum: ${inQuorum} of ${voters.length} see one, ${need} are needed (${pd.map(memberWords).join(', ')})`,
+    `PD has no quorum: ${inQuorum} of ${voters.length} see one, ${need} are needed (${pd.map(describePdMember).join(', ')})`,
   );
 }
 

@@ -59,12 +59,12 @@ export const regionsNoMissingPeer: HealthCheck<TikvState> = {
   check: (picture) => checkOf('regions-no-missing-peer', null, peerFinding(picture, 'missingPeer', 'medium')),
 };
 
-const PEER_WORDS = { pendingPeer: 'a pending peer', downPeer: 'a down peer', missingPeer: 'too few peers' } as const;
+const PEER_PROBLEM_LABELS = { pendingPeer: 'a pending peer', downPeer: 'a down peer', missingPeer: 'too few peers' } as const;
 
-function peerFinding(picture: TikvState, kind: keyof typeof PEER_WORDS, severity: Severity): Finding {
+function peerFinding(picture: TikvState, kind: keyof typeof PEER_PROBLEM_LABELS, severity: Severity): Finding {
   const count: Reading<number> = picture.vitals.regions[kind];
   if (!count.known) return unknownWithout(count);
-  if (count.value > 0) return broken(severity, `${regionsHave(count.value)} ${PEER_WORDS[kind]}`);
+  if (count.value > 0) return broken(severity, `${regionsHave(count.value)} ${PEER_PROBLEM_LABELS[kind]}`);
   return youthOfLeader(picture, timesOf(picture).regionHeartbeatMs) === null ? HOLDS : UNKNOWN;
 }
 
@@ -79,7 +79,7 @@ function onLostStores(picture: TikvState, whole: Check, kind: 'pendingPeer' | 'd
   const lost = picture.vitals.stores.flatMap((store) => {
     const count = on.value[factOf(store.pd)?.id ?? ''];
     if (count === undefined || !isLost(picture, store)) return [];
-    return [{ ...found, target: store.name, message: `${regionsHave(count)} ${PEER_WORDS[kind]} on ${store.name}` }];
+    return [{ ...found, target: store.name, message: `${regionsHave(count)} ${PEER_PROBLEM_LABELS[kind]} on ${store.name}` }];
   });
   return { ...whole, broken: lost.length === Object.keys(on.value).length ? lost : [...lost, found] };
 }

@@ -1,13 +1,13 @@
 import type { Severity } from '../../../src/domain/monitor/violation.js';
 import type { HealthCheck } from '../../../src/subject/protocol.js';
-import { ageWords } from '../../shared/verdicts/age.js';
+import { formatAge } from '../../shared/verdicts/age.js';
 import { broken, checkEach, type Finding, HOLDS, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
 import { isTiFlashStore, TIFLASH_LOSS } from '../picture/engine.js';
 import { doesAnswer } from '../picture/look-up.js';
 import { storeInHand } from '../picture/maintenance.js';
 import { pdOpinionOf } from '../picture/pd-opinion.js';
 import { deletion, isHeard, isLeftBehind } from '../picture/removal.js';
-import { clientPortWords, reachWords } from '../picture/words.js';
+import { describeClientPort, describeReachability } from '../picture/words.js';
 import type { Store, TikvState } from '../picture.js';
 import { findingOfGap } from './in-time.js';
 import { asOne } from './together.js';
@@ -48,7 +48,7 @@ export const storeServes: HealthCheck<TikvState> = {
       // A store that is not responding at all is reported by `store-reachable`.
       if (clientPort.value.kind === 'open' || (reach.known && !doesAnswer(reach.value))) return HOLDS;
       if (storeInHand(picture) === name) return HOLDS;
-      const words = `${name} takes no connections of clients and other stores (${clientPortWords(clientPort.value)})`;
+      const words = `${name} takes no connections of clients and other stores (${describeClientPort(clientPort.value)})`;
       return loss(store, 'high', words);
     }),
 };
@@ -62,7 +62,7 @@ export const storeUp: HealthCheck<TikvState> = {
     asOne(
       checkEach('store-up', picture.vitals.stores, (store) => upFinding(picture, store)),
       picture.vitals.stores,
-      { isHit: (store) => isSilent(picture, store), words: (count) => silentWords(picture, count) },
+      { isHit: (store) => isSilent(picture, store), words: (count) => describeDisconnectedStores(picture, count) },
     ),
 };
 
@@ -71,7 +71,7 @@ const isSilent = (picture: TikvState, store: Store): boolean => {
   return opinion.kind === 'listed' && ['Disconnected', 'Down'].includes(opinion.store.state);
 };
 
-function silentWords(picture: TikvState, count: number): string {
+function describeDisconnectedStores(picture: TikvState, count: number): string {
   const answers = ({ reach }: Store) => reach.known && doesAnswer(reach.value);
   const answering = picture.vitals.stores.filter((store) => isSilent(picture, store) && answers(store)).length;
   const words = `PD has no heartbeat of ${count} stores at once`;
@@ -84,7 +84,7 @@ function reachableFinding(picture: TikvState, store: Store): Finding {
   if (doesAnswer(reach.value)) return HOLDS;
   // The store is being restarted on purpose. If it does not come back, PD stops reporting it as Up.
   if (storeInHand(picture) === name && !isSilent(picture, store)) return HOLDS;
-  return loss(store, 'high', `${name} does not answer on its status port (${reachWords(reach.value)})`);
+  return loss(store, 'high', `${name} does not answer on its status port (${describeReachability(reach.value)})`);
 }
 
 function upFinding(picture: TikvState, store: Store): Finding {
@@ -94,7 +94,7 @@ function upFinding(picture: TikvState, store: Store): Finding {
   // In an external cluster PD decides membership, and it drops a store only once the store is empty.
   if (opinion.kind === 'unlisted') return picture.units ? HOLDS : broken('high', `PD does not list ${name}`);
   const { state, id, regions } = opinion.store;
-  const silence = silenceWords(opinion.silentMs);
+  const silence = describeLastHeartbeat(opinion.silentMs);
   if (state === 'Up') return HOLDS;
   if (state === 'Offline' && isHeard(picture, opinion))
     return broken('medium', `${name} is Offline: it is being removed`);
@@ -113,6 +113,6 @@ function upFinding(picture: TikvState, store: Store): Finding {
 const loss = (store: Store, severity: Severity, message: string): Finding =>
   isTiFlashStore(store) ? broken('medium', `${message}; ${TIFLASH_LOSS}`) : broken(severity, message);
 
-function silenceWords(silentMs: number | null): string {
-  return silentMs === null ? 'no heartbeat ever' : `last heartbeat ${ageWords(silentMs)} ago`;
+function describeLastHeartbeat(silentMs: number | null): string {
+  return silentMs === null ? 'no heartbeat ever' : `last heartbeat ${formatAge(silentMs)} ago`;
 }

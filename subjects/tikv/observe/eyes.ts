@@ -2,7 +2,7 @@ import type { Cause } from '../../../src/domain/diagnosis/cause.js';
 import { instant } from '../../../src/domain/ids.js';
 import { factOf, gap, mapReading, type Reading, type Seen } from '../../../src/domain/monitor/reading.js';
 import { totalStallMs } from '../../../src/host/responsive-clock.js';
-import { busyWords, isTooSlowFor, type SlowdownWatch, startSlowdownWatch } from '../../../src/host/slowdown.js';
+import { describeSlowdown, isTooSlowFor, type SlowdownWatch, startSlowdownWatch } from '../../../src/host/slowdown.js';
 import type { SubjectObserver, Tier } from '../../../src/subject/protocol.js';
 import type { StatusOf } from '../../shared/processes/look.js';
 import type { Service } from '../../shared/processes/manager.js';
@@ -136,7 +136,7 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
     const nodes = [...seen.pd, ...seen.stores];
     answering = new Set(nodes.flatMap(({ name, reach }) => (factOf(reach)?.kind === 'answers' ? [name] : [])));
     const slower = slowdown.worst();
-    const busy = isTooSlowFor(profile.name, slower) ? busyWords(slower) : undefined;
+    const busy = isTooSlowFor(profile.name, slower) ? describeSlowdown(slower) : undefined;
     const lostMs = Math.round(totalStallMs() - stalledBeforeMs);
     const vitals = withoutOwnStall(seen, { lostMs, requestMs, busy });
     return {

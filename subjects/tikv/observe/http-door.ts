@@ -1,7 +1,7 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { HttpAnswer } from '../../../src/subject/protocol.js';
 import type { TikvInventory } from '../inventory.js';
-import { reachWords } from '../picture/words.js';
+import { describeReachability } from '../picture/words.js';
 import { sendHttpRequest, type HttpAccess, type HttpOutcome, getStatusEndpoint } from './http.js';
 import type { PdClient } from './pd-client.js';
 import { reachOf } from './pd-members.js';
@@ -46,7 +46,7 @@ async function requestStore(
 
 function answerOf(node: string, outcome: HttpOutcome): HttpAnswer {
   if (outcome.kind === 'answered') return { status: outcome.status, body: outcome.body, node };
-  const failure = reachWords(reachOf(outcome));
+  const failure = describeReachability(reachOf(outcome));
   return { status: null, body: '', failure, node, ...(outcome.kind === 'refused' ? UNSENT : {}) };
 }
 

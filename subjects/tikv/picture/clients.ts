@@ -45,10 +45,10 @@ export function clientsLine({ vitals: { clients } }: TikvState): string | null {
   const failed = others.reduce((sum, [, { now }]) => sum + now.failed, 0);
   const rest =
     others.length === 0 ? [] : [`${troubled.length > 0 ? 'other' : 'all'} stores ${failed} fail, p99 ${p99} ms`];
-  return `clients: ${[...troubled.slice(0, MAX_STORES_SHOWN).map(([name, served]) => storeWords(name, served)), ...rest].join('; ')}`;
+  return `clients: ${[...troubled.slice(0, MAX_STORES_SHOWN).map(([name, served]) => describeStoreClients(name, served)), ...rest].join('; ')}`;
 }
 
-function storeWords(name: string, { now, usual }: ServedByStore): string {
+function describeStoreClients(name: string, { now, usual }: ServedByStore): string {
   const before = usual ? ` (usually ${usual.failed}, ${usual.p99Ms ?? '-'} ms)` : '';
   return `${name} ${now.failed} of ${now.served + now.failed} fail, p99 ${now.p99Ms ?? '-'} ms${before}`;
 }

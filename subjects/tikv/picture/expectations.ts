@@ -1,6 +1,6 @@
 import type { Expectation } from '../../../src/domain/diagnosis/expectation.js';
-import { statusWords } from '../../shared/processes/status.js';
-import { ageWords } from '../../shared/verdicts/age.js';
+import { describeProcessStatus } from '../../shared/processes/status.js';
+import { formatAge } from '../../shared/verdicts/age.js';
 import type { PdStore, TikvState } from '../picture.js';
 import { PROFILES } from '../profiles.js';
 import { isTiFlashStore } from './engine.js';
@@ -18,7 +18,7 @@ export const expectationsOf = (picture: TikvState): readonly Expectation[] => [
 function plannedStops({ vitals }: TikvState): Expectation[] {
   return [...vitals.stores, ...vitals.pd].flatMap(({ name, witness }) =>
     witness.known && witness.value.state === 'exited' && witness.value.stoppedByRequest
-      ? [{ kind: 'planned-stop', target: name, reason: `${name} ${statusWords(witness.value)}` }]
+      ? [{ kind: 'planned-stop', target: name, reason: `${name} ${describeProcessStatus(witness.value)}` }]
       : [],
   );
 }
@@ -37,7 +37,7 @@ function coldStart(picture: TikvState): Expectation[] {
   const ageMs = ageIn(picture, startedAt.value);
   const { coldStartMs } = timesOf(picture);
   if (ageMs > coldStartMs) return [];
-  const reason = `PD's leader ${leader} started ${ageWords(ageMs)} ago; PD schedules nothing for up to ${ageWords(coldStartMs)}`;
+  const reason = `PD's leader ${leader} started ${formatAge(ageMs)} ago; PD schedules nothing for up to ${formatAge(coldStartMs)}`;
   return [{ kind: 'cold-start', target: null, reason }];
 }
 

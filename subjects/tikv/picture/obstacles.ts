@@ -2,7 +2,7 @@ import type { Target } from '../../../src/domain/ids.js';
 import type { Removal } from '../../shared/host-diagnostics/firewall/ruleset.js';
 import type { HostTraffic, RuleFinding } from '../../shared/host-diagnostics/traffic.js';
 import type { TikvState } from '../picture.js';
-import { wayOf, wayWords } from './round-trips.js';
+import { wayOf, describeNetworkQuality } from './round-trips.js';
 import { hostStateOf } from './volumes.js';
 
 /**
@@ -87,7 +87,7 @@ function checkQueues(picture: TikvState, node: Target, { queues, rulesGap }: Hos
           {
             node,
             name,
-            evidence: `it ${activity}, and ${wayWords(node, way)}`,
+            evidence: `it ${activity}, and ${describeNetworkQuality(node, way)}`,
             affects: [node],
             removal,
             opensPort: false,

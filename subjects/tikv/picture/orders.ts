@@ -70,7 +70,7 @@ export function brakesIn(picture: TikvState): readonly Brake[] | null {
   return brakes.length === 0 && !(isTold(paused) && isTold(limits)) ? null : brakes;
 }
 
-export function brakeWords(brake: Brake): string {
+export function describeSchedulingBlocker(brake: Brake): string {
   switch (brake.kind) {
     case 'paused':
       return `${brake.scheduler} is paused`;

@@ -1,4 +1,4 @@
-import { ageWords } from '../../shared/verdicts/age.js';
+import { formatAge } from '../../shared/verdicts/age.js';
 import type { PdLeadership, PdStore, Store, TikvState } from '../picture.js';
 import { ageIn, doesAnswer, timesOf } from './look-up.js';
 
@@ -50,7 +50,7 @@ export function youthOfLeader(picture: TikvState, withinMs: number): string | nu
   const { leader, etcdLeader, seenBy, seenSince } = leadership.value;
   if (leader !== etcdLeader) return `PD is changing its leader (${leader ?? 'none'}, etcd ${etcdLeader ?? 'none'})`;
   const ledMs = ageIn(picture, seenSince);
-  return seenBy === 'change' && ledMs <= withinMs ? `${leader} has led PD for ${ageWords(ledMs)} only` : null;
+  return seenBy === 'change' && ledMs <= withinMs ? `${leader} has led PD for ${formatAge(ledMs)} only` : null;
 }
 
 const isSilent = ({ state }: PdStore): boolean => state === 'Disconnected' || state === 'Down';
@@ -62,7 +62,7 @@ function blindnessOf(picture: TikvState, store: PdStore): string | null {
   if (hasHeardOf(leadership.value, store)) return null;
   const ledMs = ageIn(picture, leadership.value.seenSince);
   if (ledMs > timesOf(picture).disconnectedMs) return null;
-  return `PD's leader ${leadership.value.leader ?? '-'} is known for ${ageWords(ledMs)} and had no heartbeat of it yet`;
+  return `PD's leader ${leadership.value.leader ?? '-'} is known for ${formatAge(ledMs)} and had no heartbeat of it yet`;
 }
 
 /**
@@ -79,5 +79,5 @@ function firstHeartbeatNotDue(picture: TikvState, { startedAt }: PdStore): strin
   if (startedAt === null) return null;
   const sinceStart = ageIn(picture, startedAt);
   if (sinceStart > 2 * timesOf(picture).storeHeartbeatMs) return null;
-  return `it started ${ageWords(sinceStart)} ago and its first heartbeat is not due yet`;
+  return `it started ${formatAge(sinceStart)} ago and its first heartbeat is not due yet`;
 }

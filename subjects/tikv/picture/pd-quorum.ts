@@ -1,5 +1,5 @@
 import type { PdMember, TikvState } from '../picture.js';
-import { reachWords } from './words.js';
+import { describeReachability } from './words.js';
 
 /** Returns the voters of the PD group and the number needed for a majority. */
 export function pdMajority({ vitals }: TikvState): { readonly voters: readonly string[]; readonly need: number } {
@@ -13,9 +13,9 @@ export const membersInQuorum = ({ vitals }: TikvState): readonly PdMember[] =>
   vitals.pd.filter(({ quorum }) => quorum.known && quorum.value.healthy);
 
 /** Describes a member's state, for example `pd-0 connection refused` or `pd-2 RAFT NO LEADER`. */
-export function memberWords({ name, reach, quorum }: PdMember): string {
+export function describePdMember({ name, reach, quorum }: PdMember): string {
   if (quorum.known) return quorum.value.healthy ? `${name} in quorum` : `${name} ${quorum.value.reason || 'unhealthy'}`;
-  return `${name} ${reach.known && reach.value.kind !== 'answers' ? reachWords(reach.value) : quorum.reason}`;
+  return `${name} ${reach.known && reach.value.kind !== 'answers' ? describeReachability(reach.value) : quorum.reason}`;
 }
 
 /** Checks whether nothing is known about a member. One that refused a connection or timed out was checked. */

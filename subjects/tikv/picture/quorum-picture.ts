@@ -2,14 +2,14 @@ import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { Instant } from '../../../src/domain/ids.js';
 import type { Verdict } from '../../../src/domain/monitor/reading.js';
 import type { Group, Member, QuorumState } from '../../../src/policy/quorum-picture.js';
-import { statusWords } from '../../shared/processes/status.js';
-import { ageWords } from '../../shared/verdicts/age.js';
+import { describeProcessStatus } from '../../shared/processes/status.js';
+import { formatAge } from '../../shared/verdicts/age.js';
 import type { PdMember, PlacedRegion, Store, TikvState } from '../picture.js';
 import { isTiFlashStore } from './engine.js';
 import { doesAnswer, timesOf } from './look-up.js';
 import { type PdOpinion, pdOpinionOf, youthOfLeader } from './pd-opinion.js';
-import { memberWords, pdMajority } from './pd-quorum.js';
-import { reachWords } from './words.js';
+import { describePdMember, pdMajority } from './pd-quorum.js';
+import { describeReachability } from './words.js';
 
 /** Builds the groups and members for the quorum check. There is one group per region and one for PD itself. */
 export function buildQuorumState(picture: TikvState): QuorumState {
@@ -86,11 +86,11 @@ function isStoreAlive(picture: TikvState, { reach, witness }: Store, opinion: Pd
 }
 
 function storeTrouble(picture: TikvState, { name, reach, witness }: Store, opinion: PdOpinion): string | null {
-  if (witness.known && witness.value.state !== 'running') return `${name} ${statusWords(witness.value)}`;
-  if (reach.known && !doesAnswer(reach.value)) return `${name} does not answer (${reachWords(reach.value)})`;
+  if (witness.known && witness.value.state !== 'running') return `${name} ${describeProcessStatus(witness.value)}`;
+  if (reach.known && !doesAnswer(reach.value)) return `${name} does not answer (${describeReachability(reach.value)})`;
   if (opinion.kind === 'unknown') return null;
   if (opinion.kind === 'unlisted') return `PD does not list ${name}`;
-  const silence = opinion.silentMs === null ? 'no heartbeat ever' : ageWords(opinion.silentMs);
+  const silence = opinion.silentMs === null ? 'no heartbeat ever' : formatAge(opinion.silentMs);
   if (opinion.store.state !== 'Up') return `${name} is ${opinion.store.state} (${silence})`;
   return isOverdue(picture, opinion) ? `${name} has sent no heartbeat for ${silence}` : null;
 }
@@ -114,8 +114,8 @@ function isPdAlive({ reach, quorum, witness }: PdMember): Verdict {
 
 function pdTrouble(member: PdMember): string | null {
   const { name, quorum, witness } = member;
-  if (witness.known && witness.value.state !== 'running') return `${name} ${statusWords(witness.value)}`;
-  return quorum.known && quorum.value.healthy ? null : memberWords(member);
+  if (witness.known && witness.value.state !== 'running') return `${name} ${describeProcessStatus(witness.value)}`;
+  return quorum.known && quorum.value.healthy ? null : describePdMember(member);
 }
 
 /**

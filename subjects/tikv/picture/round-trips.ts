@@ -39,7 +39,7 @@ const middle = (values: readonly number[]): number =>
   [...values].sort((a, b) => a - b)[Math.floor((values.length - 1) / 2)] ?? 0;
 
 /** `round trips of tikv-1 take 102 ms, those of other hosts 0.1 ms` */
-export const wayWords = (node: Target, { ms, othersMs, isLossy }: Way): string =>
+export const describeNetworkQuality = (node: Target, { ms, othersMs, isLossy }: Way): string =>
   `round trips of the host of ${node} take ${rounded(ms)} ms, those of others ${rounded(othersMs)} ms${
     isLossy ? ', and much of it is lost on the way' : ''
   }`;
@@ -94,5 +94,5 @@ export function waitingOf(picture: TikvState, node: Target): Waiting | null {
 }
 
 /** `tikv-1 waits for a processor 72 % of the time, other nodes 3 %` */
-export const waitingWords = (node: Target, { percent, othersPercent }: Waiting): string =>
+export const describeCpuPressure = (node: Target, { percent, othersPercent }: Waiting): string =>
   `${node} waits for a processor ${Math.round(percent)} % of the time, other nodes ${Math.round(othersPercent)} %`;

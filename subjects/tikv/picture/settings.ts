@@ -10,5 +10,5 @@ export function settingsOf(picture: TikvState, node: Target): readonly ChangedSe
 }
 
 /** `/etc/systemd/system/tikv-20160.service.d/limits.conf says LimitNOFILE=20` */
-export const settingWords = ({ path, lines }: ChangedSetting): string =>
+export const describeChangedSetting = ({ path, lines }: ChangedSetting): string =>
   `${path} says ${lines.join(', ') || 'nothing'}`;

@@ -1,16 +1,16 @@
 import { factOf, isUnavailable, type Reading } from '../../../src/domain/monitor/reading.js';
-import { statusWords } from '../../shared/processes/status.js';
-import { ageWords } from '../../shared/verdicts/age.js';
+import { describeProcessStatus } from '../../shared/processes/status.js';
+import { formatAge } from '../../shared/verdicts/age.js';
 import type { ScoreRise, Store, TikvState } from '../picture.js';
 import { clientsLine } from './clients.js';
 import { doesAnswer } from './look-up.js';
 import { mixedVersions } from './maintenance.js';
 import { summariseObstacles } from './obstacles.js';
-import { brakesIn, brakeWords, foreignSchedulers } from './orders.js';
+import { brakesIn, describeSchedulingBlocker, foreignSchedulers } from './orders.js';
 import { pdOpinionOf } from './pd-opinion.js';
-import { isUnchecked, membersInQuorum, memberWords, pdMajority } from './pd-quorum.js';
+import { isUnchecked, membersInQuorum, describePdMember, pdMajority } from './pd-quorum.js';
 import { isDrained } from './trends.js';
-import { reachWords, regionsHave } from './words.js';
+import { describeReachability, regionsHave } from './words.js';
 
 /** Stores that are spelled out; a cluster with more troubles has one trouble above them. */
 const MAX_STORES_SHOWN = 6;
@@ -35,11 +35,11 @@ function headline(picture: TikvState): string {
   const { pendingPeer } = picture.vitals.regions;
   const pending = pendingPeer.known ? pendingPeer.value : 0;
   const extra = pending > 0 ? `, ${regionsHave(pending)} a pending peer` : '';
-  return `${storesWord(picture)}, ${pdWord(picture)}${extra}`;
+  return `${describeStoreCounts(picture)}, ${describePdStatus(picture)}${extra}`;
 }
 
 /** What PD does not tell is not known to be down: `2 of 4 stores Up, 2 unknown`. */
-function storesWord(picture: TikvState): string {
+function describeStoreCounts(picture: TikvState): string {
   const { stores } = picture.vitals;
   const unknown = stores.filter((store) => stateOf(picture, store) === 'unknown').length;
   if (unknown > 0 && unknown === stores.length) return `state of ${unknown} stores unknown`;
@@ -50,7 +50,7 @@ function storesWord(picture: TikvState): string {
   return `${up.length} of ${stores.length} stores Up${doubt}${unknown > 0 ? `, ${unknown} unknown` : ''}`;
 }
 
-function pdWord(picture: TikvState): string {
+function describePdStatus(picture: TikvState): string {
   if (picture.vitals.clusterIdChange) return 'PD has another cluster ID';
   const { leadership } = picture.vitals;
   const { voters, need } = pdMajority(picture);
@@ -82,25 +82,25 @@ function stateOf(picture: TikvState, store: Store): string {
 }
 
 function storeLine(picture: TikvState, store: Store): string {
-  const port = wordsOf(store.reach, reachWords);
-  const host = wordsOf(store.witness, statusWords);
-  return `${store.name}: ${opinionWords(picture, store)}; status port: ${port}; host: ${host}`;
+  const port = wordsOf(store.reach, describeReachability);
+  const host = wordsOf(store.witness, describeProcessStatus);
+  return `${store.name}: ${describePdStoreView(picture, store)}; status port: ${port}; host: ${host}`;
 }
 
-function opinionWords(picture: TikvState, store: Store): string {
+function describePdStoreView(picture: TikvState, store: Store): string {
   const opinion = pdOpinionOf(picture, store);
   // Why PD cannot be read stands in its own line.
   if (opinion.kind === 'unknown') return `PD's opinion unknown${store.pd.known ? ` (${opinion.why})` : ''}`;
   if (opinion.kind === 'unlisted') return 'not listed by PD';
   const { state, leaders, pendingPeers } = opinion.store;
-  const age = opinion.silentMs === null ? 'no heartbeat ever' : `heartbeat ${ageWords(opinion.silentMs)} ago`;
+  const age = opinion.silentMs === null ? 'no heartbeat ever' : `heartbeat ${formatAge(opinion.silentMs)} ago`;
   return `PD says ${state}, ${age}, ${leaders} leaders, ${pendingPeers} pending peers`;
 }
 
 function pdLine(picture: TikvState): string {
   const { leadership, pd } = picture.vitals;
   const leader = leadership.known ? `leader ${leadership.value.leader ?? 'none'}` : `unreadable: ${leadership.reason}`;
-  return `PD: ${leader}; ${pd.map(memberWords).join(', ')}`;
+  return `PD: ${leader}; ${pd.map(describePdMember).join(', ')}`;
 }
 
 function regionsLine({ vitals: { regions, leadership } }: TikvState): string {
@@ -170,10 +170,10 @@ function signsLine(picture: TikvState): readonly string[] {
   const added = (foreignSchedulers(scheduling) ?? []).flatMap(
     (name) => held[name]?.map((id) => `${name}-${id}`) ?? name,
   );
-  const orders = [...added, ...(brakesIn(picture) ?? []).map(brakeWords)];
+  const orders = [...added, ...(brakesIn(picture) ?? []).map(describeSchedulingBlocker)];
   const versions = mixedVersions(picture);
   const words = [
-    ...(rises.length > 0 ? [`scores that rose: ${rises.slice(0, MAX_RISES_SHOWN).map(riseWords).join(', ')}`] : []),
+    ...(rises.length > 0 ? [`scores that rose: ${rises.slice(0, MAX_RISES_SHOWN).map(describeScoreRise).join(', ')}`] : []),
     ...drained,
     ...(orders.length > 0 ? [`PD is told: ${orders.join(', ')}`] : []),
     ...(versions.length > 0
@@ -186,7 +186,7 @@ function signsLine(picture: TikvState): readonly string[] {
 /** A pair of stores has two, one store and all others a few more. */
 const MAX_RISES_SHOWN = 6;
 
-const riseWords = ({ kind, reporter, about, from, to }: ScoreRise): string =>
+const describeScoreRise = ({ kind, reporter, about, from, to }: ScoreRise): string =>
   kind === 'store' ? `slow_score of ${about} ${from} to ${to}` : `${reporter} about ${about} ${from} to ${to}`;
 
 function wordsOf<T>(reading: Reading<T>, words: (value: T) => string): string {

@@ -1,7 +1,7 @@
 import type { ClientPort, Reach } from '../picture.js';
 
 /** `connection refused`, `connected, but no answer within 900 ms`. */
-export function reachWords(reach: Reach): string {
+export function describeReachability(reach: Reach): string {
   switch (reach.kind) {
     case 'answers':
       return reach.status === 200 ? `answers in ${reach.ms} ms` : `answers ${reach.status}`;
@@ -15,7 +15,7 @@ export function reachWords(reach: Reach): string {
 }
 
 /** `open`, `connection refused`, `no connection within 900 ms`. */
-export function clientPortWords(port: ClientPort): string {
+export function describeClientPort(port: ClientPort): string {
   switch (port.kind) {
     case 'open':
       return 'open';
@@ -29,7 +29,7 @@ export function clientPortWords(port: ClientPort): string {
 }
 
 /** Back from {@link reachWords}, for evidence that kept only the words. */
-export function reachFromWords(words: string): Reach {
+export function parseReachability(words: string): Reach {
   const silent = /^(connected, but no answer|no connection) within (\d+) ms$/.exec(words);
   if (silent) return { kind: 'silent', afterMs: Number(silent[2]), connected: silent[1] !== 'no connection' };
   return words === 'connection refused' ? { kind: 'refused' } : { kind: 'broken', why: words };

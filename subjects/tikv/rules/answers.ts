@@ -4,7 +4,7 @@ import type { Facts } from '../../../src/subject/protocol.js';
 import type { LogEnd } from '../../shared/processes/manager.js';
 import type { ProcessStatus } from '../../shared/processes/status.js';
 import { type ReportedFact, getReportedLog, getReportedStatus, getReportedStatuses } from '../../shared/processes/told.js';
-import { reachFromWords } from '../picture/words.js';
+import { parseReachability } from '../picture/words.js';
 import type { Reach, TikvState } from '../picture.js';
 import { managerOf, processOf } from '../processes.js';
 import { buildStatusPortQuery } from '../services.js';
@@ -29,7 +29,7 @@ export function getStatusPortReport(facts: TikvFacts, node: Target): ReportedFac
   if (!answer) return { value: null, id: null, why: 'the status port was not asked yet' };
   const { id, exit, durationMs, failure } = answer.evidence;
   const value: Reach =
-    exit === null ? reachFromWords(failure ?? 'no answer') : { kind: 'answers', status: exit, ms: durationMs };
+    exit === null ? parseReachability(failure ?? 'no answer') : { kind: 'answers', status: exit, ms: durationMs };
   return { value, id, why: '' };
 }
 

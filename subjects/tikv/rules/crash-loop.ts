@@ -1,10 +1,10 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { Assessment, Facts, CandidateCause } from '../../../src/subject/protocol.js';
-import { crashWords } from '../../shared/processes/relapse.js';
-import { statusWords } from '../../shared/processes/status.js';
+import { describeCrashLoop } from '../../shared/processes/relapse.js';
+import { describeProcessStatus } from '../../shared/processes/status.js';
 import type { ReportedFact } from '../../shared/processes/told.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
-import { settingsOf, settingWords } from '../picture/settings.js';
+import { settingsOf, describeChangedSetting } from '../picture/settings.js';
 import type { TikvState } from '../picture.js';
 import { processOf } from '../processes.js';
 import { logOf, getHostReport } from './answers.js';
@@ -13,7 +13,7 @@ import { putBack } from './cures.js';
 type TikvFacts = Facts<TikvState>;
 
 /** The last line of its log that is an error, with what it says. */
-export function lastWords(facts: TikvFacts, node: Target): ReportedFact<string> {
+export function findLastLogError(facts: TikvFacts, node: Target): ReportedFact<string> {
   const log = logOf(facts, node);
   if (!log.value) return { ...log, value: null };
   const line = log.value.lines.findLast((text) => /\[(FATAL|ERROR)\]/.test(text));
@@ -44,14 +44,14 @@ export function crashLoop(node: Target, picture: TikvState): CandidateCause<Tikv
 function assessLoop(facts: TikvFacts, node: Target): Assessment {
   const host = getHostReport(facts, node);
   if (!host.value) return open(0.2, host.why);
-  const words = `the host shows ${node} ${statusWords(host.value)}`;
+  const words = `the host shows ${node} ${describeProcessStatus(host.value)}`;
   const starts = host.value.starts ?? 1 + (logOf(facts, node).value?.restarts ?? 0);
-  const crash = crashWords(host.value, starts);
-  if (crash === null) return refuted(`${words}, started ${timesWords(starts)}`, { against: [host.id] });
-  const log = lastWords(facts, node);
+  const crash = describeCrashLoop(host.value, starts);
+  if (crash === null) return refuted(`${words}, started ${formatOccurrences(starts)}`, { against: [host.id] });
+  const log = findLastLogError(facts, node);
   const said = log.value === null ? log.why : `its log: ${log.value}`;
-  const changed = settingsOf(facts.picture, node).map((setting) => `; since lately ${settingWords(setting)}`);
+  const changed = settingsOf(facts.picture, node).map((setting) => `; since lately ${describeChangedSetting(setting)}`);
   return supported(0.95, `${words}, ${crash}; ${said}${changed.join('')}`, { for: [host.id, log.id] });
 }
 
-const timesWords = (times: number): string => (times === 1 ? 'once' : `${times} times`);
+const formatOccurrences = (times: number): string => (times === 1 ? 'once' : `${times} times`);

@@ -5,7 +5,7 @@ import { parseIptables } from '../../shared/host-diagnostics/firewall/iptables.j
 import { LIST_NFT, parseNftables } from '../../shared/host-diagnostics/firewall/nftables.js';
 import { isDropRule, listRules, type Ruleset } from '../../shared/host-diagnostics/firewall/ruleset.js';
 import type { ProcessManager } from '../../shared/processes/manager.js';
-import { type ProcessStatus, statusWords } from '../../shared/processes/status.js';
+import { type ProcessStatus, describeProcessStatus } from '../../shared/processes/status.js';
 
 type Json = Readonly<Record<string, unknown>>;
 
@@ -21,11 +21,11 @@ export const describeAnswerOf =
     const answer = manager.read(call, body);
     switch (answer?.kind) {
       case 'status':
-        return nodeWords(answer.node, answer.status);
+        return describeNode(answer.node, answer.status);
       case 'statuses':
-        return nodesWords([...answer.statuses]);
+        return describeNodes([...answer.statuses]);
       case 'log':
-        return logWords(answer.end.lines);
+        return describeLog(answer.end.lines);
       case undefined:
         return null;
     }
@@ -33,9 +33,9 @@ export const describeAnswerOf =
 
 function describeHttp(api: string, path: string, body: string): string | null {
   if (api === 'tikv-status') return path === '/status' ? 'answers' : null;
-  if (path === '/pd/api/v1/members') return membersWords(parsed(body));
-  if (path === '/pd/api/v1/stores') return storesWords(parsed(body));
-  return path.startsWith('/pd/api/v1/store/') ? storeWords(parsed(body)) : null;
+  if (path === '/pd/api/v1/members') return describeMembers(parsed(body));
+  if (path === '/pd/api/v1/stores') return describeStores(parsed(body));
+  return path.startsWith('/pd/api/v1/store/') ? describeStore(parsed(body)) : null;
 }
 
 const MAX_RULES_SHOWN = 3;
@@ -53,20 +53,20 @@ function describeDropRules(firewall: string, ruleset: Ruleset): string {
 }
 
 /** `tikv-2 exited 137, died` */
-const nodeWords = (node: Target, status: ProcessStatus | string): string =>
-  typeof status === 'string' ? status : `${node} ${statusWords(status)}`;
+const describeNode = (node: Target, status: ProcessStatus | string): string =>
+  typeof status === 'string' ? status : `${node} ${describeProcessStatus(status)}`;
 
 /** `7 nodes, 6 running; tikv-2 exited 137, died` */
-function nodesWords(nodes: readonly (readonly [Target, ProcessStatus | string])[]): string {
+function describeNodes(nodes: readonly (readonly [Target, ProcessStatus | string])[]): string {
   const others = nodes.filter(([, status]) => typeof status === 'string' || status.state !== 'running');
   return [
     `${counted(nodes.length, 'node')}, ${nodes.length - others.length} running`,
-    ...others.map(([node, status]) => nodeWords(node, status)),
+    ...others.map(([node, status]) => describeNode(node, status)),
   ].join('; ');
 }
 
 /** `20 lines, the last at 15:47:05: "became leader at term 1"` */
-function logWords(lines: readonly string[]): string {
+function describeLog(lines: readonly string[]): string {
   const last = lines.at(-1);
   if (last === undefined) return 'no line';
   const [, time, message] = /^\[\S+ ([\d:]+)\S* \S+\] \[\w+\] \[[^\]]*\] \[("[^"]*"|[^\]]*)\]/.exec(last) ?? [];
@@ -75,7 +75,7 @@ function logWords(lines: readonly string[]): string {
 }
 
 /** `store 1 Disconnected, last heartbeat 15:47:13, 0 leaders, 18 regions, 6 pending peers` */
-function storeWords(answer: unknown): string | null {
+function describeStore(answer: unknown): string | null {
   const store = isRecord(answer) ? answer.store : null;
   const status = isRecord(answer) ? answer.status : null;
   if (!isRecord(store) || !isRecord(status)) return null;
@@ -90,7 +90,7 @@ function storeWords(answer: unknown): string | null {
 }
 
 /** `4 stores: 3 Up, 1 Disconnected` */
-function storesWords(answer: unknown): string | null {
+function describeStores(answer: unknown): string | null {
   const stores = isRecord(answer) ? answer.stores : null;
   if (!Array.isArray(stores)) return null;
   const states = stores.map((entry) =>
@@ -101,7 +101,7 @@ function storesWords(answer: unknown): string | null {
 }
 
 /** `pd-0 leads pd-0, pd-1, pd-2` */
-function membersWords(answer: unknown): string | null {
+function describeMembers(answer: unknown): string | null {
   if (!isRecord(answer) || !Array.isArray(answer.members)) return null;
   const names = answer.members.map((member) => (isRecord(member) ? text(member, 'name') : '?')).sort();
   const { leader } = answer;

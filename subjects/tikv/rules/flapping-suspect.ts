@@ -4,7 +4,7 @@ import {
   errorsIn,
   holdsAfterS,
   isFlapping,
-  linkWords,
+  describeUnstableLink,
   resetsIn,
   type UnsteadyLink,
 } from '../../shared/host-diagnostics/link.js';
@@ -40,7 +40,7 @@ export function linkFlapping({ node, host, sudo }: Service, picture: TikvState):
       const [reset] = owner ? resetsIn(owner.body) : [];
       const by = reset === undefined ? '' : `; ${reset}`;
       const errors = errorsIn(owner?.body ?? '', flapping.device);
-      const words = `${linkWords(node, flapping)}${errors > 0 ? `; errors on it: ${errors}` : ''}${by}`;
+      const words = `${describeUnstableLink(node, flapping)}${errors > 0 ? `; errors on it: ${errors}` : ''}${by}`;
       return {
         ...supported(0.97, words, { for: [...ids, owner?.evidence.id ?? null] }),
         returnsWithinMs: steadyAfterMs(facts.picture, flapping),
@@ -76,7 +76,7 @@ function assessSteady({ picture }: Facts<TikvState>, node: Target, ids: Assessme
       : undecided(`the host of ${node} does not answer`, `\`ip -s link\` on ${node}`);
   const lost = unsteadyLinkOf(picture, node);
   return lost
-    ? mayReturn(`${linkWords(node, lost)}: it may do so again`, steadyAfterMs(picture, lost), ids)
+    ? mayReturn(`${describeUnstableLink(node, lost)}: it may do so again`, steadyAfterMs(picture, lost), ids)
     : refuted(`the host of ${node} keeps its link`, { against: ids });
 }
 

@@ -3,7 +3,7 @@ import type { Assessment, Facts, CandidateCause } from '../../../src/subject/pro
 import { refuted, supported, tooEarly } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
 import { witnessOf } from '../picture/look-up.js';
-import { cutsOf, type Waiting, waitingOf, waitingWords, wayOf, wayWords } from '../picture/round-trips.js';
+import { cutsOf, type Waiting, waitingOf, describeCpuPressure, wayOf, describeNetworkQuality } from '../picture/round-trips.js';
 import type { TikvState } from '../picture.js';
 
 type TikvFacts = Facts<TikvState>;
@@ -24,7 +24,7 @@ const ALIKE: readonly CauseName[] = [
  * What the kernels of the hosts measured decides between causes that look alike from outside: who waits for a processor, whose packets
  * are late, lost or sent in vain. Where they do not tell, the signs from outside have to do.
  */
-export const withHostWords = (store: Target, suspects: readonly TikvCandidate[]): readonly TikvCandidate[] =>
+export const withHostMeasurements = (store: Target, suspects: readonly TikvCandidate[]): readonly TikvCandidate[] =>
   suspects.map((suspect) =>
     ALIKE.some((name) => name === suspect.cause.class)
       ? { ...suspect, assess: (facts) => assessByHosts({ facts, store, suspect }) }
@@ -57,7 +57,7 @@ interface Found {
 
 function foundByHosts(picture: TikvState, store: Target): Found | null {
   const waiting = waitingOf(picture, store);
-  if (waiting?.isStarved) return { cause: 'cpu-starved', because: waitingWords(store, waiting) };
+  if (waiting?.isStarved) return { cause: 'cpu-starved', because: describeCpuPressure(store, waiting) };
   const cuts = cutsOf(picture, store);
   if (cuts.length > 0)
     return {
@@ -65,9 +65,9 @@ function foundByHosts(picture: TikvState, store: Target): Found | null {
       because: cuts.map(({ words }) => words).join('; '),
     };
   const way = wayOf(picture, store);
-  if (way?.isSlow || way?.isLossy) return { cause: 'link-slow', because: wayWords(store, way) };
+  if (way?.isSlow || way?.isLossy) return { cause: 'link-slow', because: describeNetworkQuality(store, way) };
   return way && waitsAlone(waiting) && waiting.percent >= STARVED_ALONE
-    ? { cause: 'cpu-starved', because: waitingWords(store, waiting) }
+    ? { cause: 'cpu-starved', because: describeCpuPressure(store, waiting) }
     : null;
 }
 
@@ -81,10 +81,10 @@ const waitsAlone = (waiting: Waiting | null): waiting is Waiting =>
 function whileRising({ facts, store, suspect }: Question, fromOutside: Assessment): Assessment | null {
   const [way, waiting] = [wayOf(facts.picture, store), waitingOf(facts.picture, store)];
   if (!way || !waitsAlone(waiting)) return null;
-  if (suspect.cause.class === 'link-slow') return refuted(wayWords(store, way), { against: [facts.pictureId] });
+  if (suspect.cause.class === 'link-slow') return refuted(describeNetworkQuality(store, way), { against: [facts.pictureId] });
   if (suspect.cause.class !== 'cpu-starved' || fromOutside.status === 'supported') return null;
   return {
-    ...tooEarly(0.5, `${waitingWords(store, waiting)}, which may be rising`, { for: [facts.pictureId] }),
+    ...tooEarly(0.5, `${describeCpuPressure(store, waiting)}, which may be rising`, { for: [facts.pictureId] }),
     decidedBy: `\`top\` on the host of ${store}, and the limits of the machine beneath it`,
   };
 }
@@ -93,6 +93,6 @@ function whileRising({ facts, store, suspect }: Question, fromOutside: Assessmen
 function whyNot(picture: TikvState, store: Target, { status }: Assessment, cause: string): string | null {
   if (status !== 'open') return null;
   const [way, waiting] = [wayOf(picture, store), waitingOf(picture, store)];
-  if (cause === 'link-slow' && way) return wayWords(store, way);
-  return cause === 'cpu-starved' && waiting ? waitingWords(store, waiting) : null;
+  if (cause === 'link-slow' && way) return describeNetworkQuality(store, way);
+  return cause === 'cpu-starved' && waiting ? describeCpuPressure(store, waiting) : null;
 }

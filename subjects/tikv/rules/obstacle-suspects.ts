@@ -69,7 +69,7 @@ const unless = (
   },
 });
 
-const WORDS: Readonly<
+const HOST_FAULT_LABELS: Readonly<
   Record<
     ObstacleKind,
     { readonly what: string; readonly action: string; readonly decides: string; readonly byHand: string }
@@ -102,7 +102,7 @@ interface Place {
 }
 
 function buildHostFaultCandidate(kind: ObstacleKind, { store, node, picture, look }: Place): TikvCandidate {
-  const { what, decides } = WORDS[kind];
+  const { what, decides } = HOST_FAULT_LABELS[kind];
   const found = listForRepair(picture, { store, node, kind });
   const isRule = kind === 'packet-filter' && found.length > 0;
   const origin = isRule ? buildFirewallJobsQuery(look.host) : null;
@@ -154,7 +154,7 @@ function describeOutsideDoubt(picture: TikvState, name: Target, kind: ObstacleKi
 }
 
 function describeObstacles(kind: ObstacleKind, found: readonly Obstacle[]): string {
-  const { what, byHand } = WORDS[kind];
+  const { what, byHand } = HOST_FAULT_LABELS[kind];
   const kept = found.filter(({ removal }) => !removal);
   const shown = [...kept, ...found.filter(({ removal }) => removal)].slice(0, MAX_OBSTACLES_SHOWN);
   return [
@@ -165,7 +165,7 @@ function describeObstacles(kind: ObstacleKind, found: readonly Obstacle[]): stri
 }
 
 function planRemoval(kind: ObstacleKind, found: readonly Obstacle[]): RepairPlan {
-  const { what, action } = WORDS[kind];
+  const { what, action } = HOST_FAULT_LABELS[kind];
   const nodes = [...new Set(found.map(({ node }) => node))].join(', ');
   const opening = found.some(({ opensPort }) => opensPort)
     ? 'the port opens to addresses outside the cluster too; '

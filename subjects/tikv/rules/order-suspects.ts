@@ -1,7 +1,7 @@
 import type { Assessment, RepairPlan, Facts, CandidateCause } from '../../../src/subject/protocol.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
-import { IMPORT_WORDS, isImportLike } from '../picture/maintenance.js';
-import { brakesIn, brakeWords, forgottenSchedulers } from '../picture/orders.js';
+import { IMPORT_PAUSE_NOTE, isImportLike } from '../picture/maintenance.js';
+import { brakesIn, describeSchedulingBlocker, forgottenSchedulers } from '../picture/orders.js';
 import { isFreshlyUp, pdOpinionOf } from '../picture/pd-opinion.js';
 import { leaderLossOf } from '../picture/trends.js';
 import type { TikvState } from '../picture.js';
@@ -80,8 +80,8 @@ function assessStopped(facts: TikvFacts): Assessment {
       "PD's `GET /pd/api/v1/config/schedule` and `/schedulers?status=paused`",
     );
   if (brakes.length === 0) return refuted('nothing is paused and no limit keeps PD from moving', { against: ids });
-  const orders = brakes.map(brakeWords).join(', ');
-  const asks = `${orders}, ${IMPORT_WORDS}: ask who runs one, and leave them until it has ended`;
+  const orders = brakes.map(describeSchedulingBlocker).join(', ');
+  const asks = `${orders}, ${IMPORT_PAUSE_NOTE}: ask who runs one, and leave them until it has ended`;
   const words = isImportLike(facts.picture) ? asks : orders;
   const isBesides = (forgottenSchedulers(facts.picture) ?? []).length > 0;
   return waitsForStores(facts, words) ?? supported(isBesides ? BESIDES : 0.9, words, { for: ids });

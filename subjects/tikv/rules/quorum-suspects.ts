@@ -1,15 +1,15 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { Assessment, RepairPlan, Facts, CandidateCause } from '../../../src/subject/protocol.js';
-import { crashWords } from '../../shared/processes/relapse.js';
-import { type ProcessStatus, statusWords } from '../../shared/processes/status.js';
+import { describeCrashLoop } from '../../shared/processes/relapse.js';
+import { type ProcessStatus, describeProcessStatus } from '../../shared/processes/status.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
 import { pdNamed } from '../picture/look-up.js';
-import { membersInQuorum, memberWords, pdMajority } from '../picture/pd-quorum.js';
+import { membersInQuorum, describePdMember, pdMajority } from '../picture/pd-quorum.js';
 import type { TikvState } from '../picture.js';
 import { processOf } from '../processes.js';
 import { buildEtcdHealthQuery } from '../services.js';
 import { getHostReport } from './answers.js';
-import { lastWords } from './crash-loop.js';
+import { findLastLogError } from './crash-loop.js';
 import { bringBack } from './cures.js';
 import { memberStopped } from './pd-suspects.js';
 
@@ -44,22 +44,22 @@ export function quorumLost(picture: TikvState): TikvCandidate {
 function assessQuorum(facts: Facts<TikvState>, members: readonly Target[]): Assessment {
   const { voters, need } = pdMajority(facts.picture);
   const inQuorum = membersInQuorum(facts.picture).length;
-  const seen = facts.picture.vitals.pd.map(memberWords).join(', ');
+  const seen = facts.picture.vitals.pd.map(describePdMember).join(', ');
   if (inQuorum >= need)
     return refuted(`${inQuorum} of ${voters.length} members see a quorum`, { against: [facts.pictureId] });
   const hosts = members.map((member) => ({ member, host: getHostReport(facts, member) }));
   const gone = hosts.filter(({ host }) => host.value && host.value.state !== 'running');
   const grounds = { for: [facts.pictureId, ...gone.map(({ host }) => host.id)] };
-  const words = gone.map(({ member, host }) => goneWords(facts, member, host.value)).join(', ');
+  const words = gone.map(({ member, host }) => describeLostMember(facts, member, host.value)).join(', ');
   if (voters.length - gone.length < need) return supported(0.95, `${words}; ${seen}`, grounds);
   if (hosts.some(({ host }) => !host.value)) return open(0.5, `not all hosts were asked; ${seen}`, grounds);
   return open(0.5, `${voters.length - gone.length} PD processes run, yet they see no quorum (${seen})`, grounds);
 }
 
-function goneWords(facts: Facts<TikvState>, member: Target, witness: ProcessStatus | null): string {
-  const crash = witness && crashWords(witness);
-  const end = `${member} ${witness ? statusWords(witness) : ''}`;
-  return crash ? `${end} (${crash}; ${lastWords(facts, member).value ?? 'its log tells no error'})` : end;
+function describeLostMember(facts: Facts<TikvState>, member: Target, witness: ProcessStatus | null): string {
+  const crash = witness && describeCrashLoop(witness);
+  const end = `${member} ${witness ? describeProcessStatus(witness) : ''}`;
+  return crash ? `${end} (${crash}; ${findLastLogError(facts, member).value ?? 'its log tells no error'})` : end;
 }
 
 /** Every member that died or was frozen; none when that would not be enough: then a person has to bring back others. */
@@ -77,7 +77,7 @@ function comesBack(picture: TikvState): readonly Target[] {
 
 const isWanted = (witness: ProcessStatus | null): boolean =>
   witness !== null &&
-  (witness.state === 'paused' || (witness.state === 'exited' && !witness.stoppedByRequest && !crashWords(witness)));
+  (witness.state === 'paused' || (witness.state === 'exited' && !witness.stoppedByRequest && !describeCrashLoop(witness)));
 
 function witnessIn(picture: TikvState, member: Target): ProcessStatus | null {
   const witness = pdNamed(picture, member)?.witness;

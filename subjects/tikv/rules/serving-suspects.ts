@@ -1,7 +1,7 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { Assessment, Facts, CandidateCause } from '../../../src/subject/protocol.js';
 import { buildStrayFilesQuery } from '../../shared/host-diagnostics/state.js';
-import { ageWords } from '../../shared/verdicts/age.js';
+import { formatAge } from '../../shared/verdicts/age.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import { freeRatioOf } from '../picture/free-space.js';
 import { doesAnswer, storeNamed, timesOf } from '../picture/look-up.js';
@@ -9,7 +9,7 @@ import { type PdOpinion, pdOpinionOf } from '../picture/pd-opinion.js';
 import { deletion, isHeard, isLeftBehind } from '../picture/removal.js';
 import { isDrained, leaderLossOf, shutMs } from '../picture/trends.js';
 import { hostWithFullVolume, straysOf } from '../picture/volumes.js';
-import { clientPortWords, reachWords } from '../picture/words.js';
+import { describeClientPort, describeReachability } from '../picture/words.js';
 import type { TikvState } from '../picture.js';
 import { processOf } from '../processes.js';
 import { PROFILES } from '../profiles.js';
@@ -40,16 +40,16 @@ function assessPaused(facts: TikvFacts, store: Target): Assessment {
   if (host.value.state !== 'running')
     return refuted(`the host shows ${store} ${host.value.state}`, { against: [host.id] });
   const against = [host.id, port.id, facts.pictureId];
-  if (!doesAnswer(port.value)) return refuted(`its status port, too: ${reachWords(port.value)}`, { against });
+  if (!doesAnswer(port.value)) return refuted(`its status port, too: ${describeReachability(port.value)}`, { against });
   if (door.known && door.value.kind === 'open') return refuted('its client port takes connections', { against });
   if (door.known && isYoung(facts.picture, host.value)) return tooEarly(0.3, youthOf(facts.picture, store, host.value));
   if (door.known && shutMs(facts.picture, store) < timesOf(facts.picture).storeHeartbeatMs / 2)
     return tooEarly(
       0.3,
-      `its client port does not take connections: ${clientPortWords(door.value)}; it may just start or end`,
+      `its client port does not take connections: ${describeClientPort(door.value)}; it may just start or end`,
     );
   if (door.known) {
-    const words = `its client port: ${clientPortWords(door.value)}, while its status port answers`;
+    const words = `its client port: ${describeClientPort(door.value)}, while its status port answers`;
     return supported(door.value.kind === 'refused' ? 0.9 : 0.7, words, { for: against });
   }
   const words = `its client port was not tried (${door.reason})`;
@@ -85,11 +85,11 @@ export function storeOffline(store: Target, picture: TikvState): TikvCandidate {
         return supported(0.9, `PD does not list ${store} any more: it is removed for good`, { for: ids });
       const { state, regions } = opinion.store;
       if (found && isLeftBehind(facts.picture, found))
-        return supported(0.85, leftBehindWords(opinion, store), { for: ids });
+        return supported(0.85, describeAbandonedStore(opinion, store), { for: ids });
       if (state !== 'Offline' && state !== 'Tombstone') return refuted(`PD calls ${store} ${state}`, { against: ids });
       const left = `PD calls ${store} ${state}, with ${regions} regions left to move`;
       if (isHeard(facts.picture, opinion)) return supported(0.9, left, { for: ids });
-      const silence = opinion.silentMs === null ? 'it was never heard of' : `silent for ${ageWords(opinion.silentMs)}`;
+      const silence = opinion.silentMs === null ? 'it was never heard of' : `silent for ${formatAge(opinion.silentMs)}`;
       return supported(0.9, `${left}, and it is dead (${silence}): let the removal go on, and look at those regions`, {
         for: ids,
       });
@@ -97,11 +97,11 @@ export function storeOffline(store: Target, picture: TikvState): TikvCandidate {
   };
 }
 
-const leftBehindWords = (
+const describeAbandonedStore = (
   { store: { id, state }, silentMs }: Extract<PdOpinion, { kind: 'listed' }>,
   store: Target,
 ): string =>
-  `PD calls ${store} ${state}, silent for ${ageWords(silentMs ?? 0)}, and it holds nothing: its host was taken away and PD was not ` +
+  `PD calls ${store} ${state}, silent for ${formatAge(silentMs ?? 0)}, and it holds nothing: its host was taken away and PD was not ` +
   `told. Once nobody wants it back, take it out of PD (${deletion(id)})`;
 
 export function diskFull(store: Target, picture: TikvState): TikvCandidate {

@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { Assessment, Facts, CandidateCause } from '../../../src/subject/protocol.js';
-import { ageWords } from '../../shared/verdicts/age.js';
+import { formatAge } from '../../shared/verdicts/age.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import { ageIn, doesAnswer, storeNamed, timesOf } from '../picture/look-up.js';
 import { isFreshlyUp, pdOpinionOf } from '../picture/pd-opinion.js';
@@ -13,7 +13,7 @@ import {
   slowAnswersOf,
   slowRiseOf,
 } from '../picture/trends.js';
-import { reachWords } from '../picture/words.js';
+import { describeReachability } from '../picture/words.js';
 import type { Reach, ScoreRise, TikvState } from '../picture.js';
 import { processOf } from '../processes.js';
 import { buildStoreQuery, buildStatusPortQuery } from '../services.js';
@@ -76,23 +76,23 @@ function assessRunning(facts: TikvFacts, store: Target, assess: (sight: Sight) =
 function assessCpu(sight: Sight): Assessment {
   const { port, slow, network, store, all } = sight;
   if (slow && isLate(port))
-    return supported(0.8, `${slowWords(slow)}, and ${portWords(port)}, which touches no disk`, { for: all });
-  if (slow) return undecided(`${slowWords(slow)}, yet ${portWords(port)}`, HOST_CPU, { for: all });
+    return supported(0.8, `${describeSlowScoreRise(slow)}, and ${describeStatusPort(port)}, which touches no disk`, { for: all });
+  if (slow) return undecided(`${describeSlowScoreRise(slow)}, yet ${describeStatusPort(port)}`, HOST_CPU, { for: all });
   if (network.about.length > 1)
-    return refuted(`${blamedWords(network)}, and slow_score of ${store} has not risen before that`, { against: all });
+    return refuted(`${describeNetworkScores(network)}, and slow_score of ${store} has not risen before that`, { against: all });
   return assessUnexplained(sight, HOST_CPU) ?? refuted(`slow_score of ${store} has not risen`, { against: all });
 }
 
 function assessDisk({ port, slow, store, all }: Sight): Assessment {
   if (!slow) return refuted(`slow_score of ${store} has not risen`, { against: all });
-  if (isLate(port)) return refuted(`${portWords(port)}, and that touches no disk`, { against: all });
-  return undecided(`${slowWords(slow)} while ${portWords(port)}`, HOST_DISK, { for: all });
+  if (isLate(port)) return refuted(`${describeStatusPort(port)}, and that touches no disk`, { against: all });
+  return undecided(`${describeSlowScoreRise(slow)} while ${describeStatusPort(port)}`, HOST_DISK, { for: all });
 }
 
 /** Slow to all and cut from none: it keeps its leaders, as Raft's heartbeats get through. */
 function assessLinks(sight: Sight): Assessment {
   const { facts, slow, network, store, all } = sight;
-  if (slow) return refuted(`${slowWords(slow)}, which no network does`, { against: all });
+  if (slow) return refuted(`${describeSlowScoreRise(slow)}, which no network does`, { against: all });
   if (!isHeard(facts.picture, store)) return refuted(`PD does not hear of ${store}`, { against: [facts.pictureId] });
   const loss = leaderLossOf(facts.picture, store);
   const reporters = new Set([...network.about.map(({ reporter }) => reporter), ...network.lately]);
@@ -101,7 +101,7 @@ function assessLinks(sight: Sight): Assessment {
     if (loss?.known && loss.value.isLoss)
       return refuted(`${store} lost its leaders, which a slow link does not cost it`, { against: all });
     if (network.isSlow)
-      return supported(0.8, `${blamedWords(network)}, while its heartbeats come and it keeps its leaders`, {
+      return supported(0.8, `${describeNetworkScores(network)}, while its heartbeats come and it keeps its leaders`, {
         for: all,
       });
   }
@@ -132,17 +132,17 @@ function assessPair(sight: Sight): Assessment {
 function assessUnexplained({ facts, store, port, network, all }: Sight, decidedBy: string): Assessment | null {
   const { picture } = facts;
   const isDeaf = !doesAnswer(port);
-  const late = lateWords(picture, store);
+  const late = describeSlowness(picture, store);
   if (!isDeaf && late === null) return null;
-  const words = isDeaf ? `its port: ${reachWords(port)}, yet no score of it has risen` : `${late}; no score has risen`;
+  const words = isDeaf ? `its port: ${describeReachability(port)}, yet no score of it has risen` : `${late}; no score has risen`;
   const waitedMs = deafMs(picture, store);
   if (isDeaf && network.with.size === 0 && waitedMs <= SCORES_DUE * timesOf(picture).storeHeartbeatMs)
-    return tooEarly(0.4, `${words} in ${ageWords(waitedMs)}`);
+    return tooEarly(0.4, `${words} in ${formatAge(waitedMs)}`);
   return undecided(words, decidedBy, { for: all });
 }
 
 /** By our own client, or by its status port where nothing is written. `null`: it is not late. */
-function lateWords(picture: TikvState, store: Target): string | null {
+function describeSlowness(picture: TikvState, store: Target): string | null {
   const service = serviceOf(picture, store);
   if (service?.isSlow)
     return `${store} serves in ${Math.round(service.p50Ms)} ms, the others in ${Math.round(service.othersMs)} ms`;
@@ -179,7 +179,7 @@ function isHeard(picture: TikvState, name: Target): boolean {
   return store !== null && isFreshlyUp(picture, pdOpinionOf(picture, store));
 }
 
-const slowWords = ({ about, from, to }: ScoreRise): string => `slow_score of ${about} rose from ${from} to ${to}`;
-const portWords = (port: Reach): string => `its status port: ${reachWords(port)}`;
-const blamedWords = ({ about }: NetworkTrouble): string =>
+const describeSlowScoreRise = ({ about, from, to }: ScoreRise): string => `slow_score of ${about} rose from ${from} to ${to}`;
+const describeStatusPort = (port: Reach): string => `its status port: ${describeReachability(port)}`;
+const describeNetworkScores = ({ about }: NetworkTrouble): string =>
   `network scores rose: ${about.map(({ reporter, to }) => `${reporter} ${to}`).join(', ')}`;

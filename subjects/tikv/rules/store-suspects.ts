@@ -1,10 +1,10 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { isUnavailable } from '../../../src/domain/monitor/reading.js';
 import type { Assessment, Facts, CandidateCause } from '../../../src/subject/protocol.js';
-import { crashWords } from '../../shared/processes/relapse.js';
-import { type ProcessStatus, statusWords } from '../../shared/processes/status.js';
+import { describeCrashLoop } from '../../shared/processes/relapse.js';
+import { type ProcessStatus, describeProcessStatus } from '../../shared/processes/status.js';
 import type { ReportedFact } from '../../shared/processes/told.js';
-import { ageWords } from '../../shared/verdicts/age.js';
+import { formatAge } from '../../shared/verdicts/age.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
 import { isFailing } from '../picture/clients.js';
@@ -12,14 +12,14 @@ import { doesAnswer, storeNamed, timesOf } from '../picture/look-up.js';
 import { isFreshlyUp, type PdOpinion, pdOpinionOf } from '../picture/pd-opinion.js';
 import { isHeard, isLeftBehind } from '../picture/removal.js';
 import { deafMs, leaderLossOf, networkTroubleOf } from '../picture/trends.js';
-import { reachWords } from '../picture/words.js';
+import { describeReachability } from '../picture/words.js';
 import type { Store, TikvState } from '../picture.js';
 import { processOf } from '../processes.js';
 import { buildStoreQuery, buildStatusPortQuery } from '../services.js';
 import { citationOf, getHostReport, classifyLogEnding, getStatusPortReport } from './answers.js';
 import { crashLoop } from './crash-loop.js';
 import { resume } from './cures.js';
-import { withHostWords } from './host-words.js';
+import { withHostMeasurements } from './host-words.js';
 import { withObstacles } from './obstacle-suspects.js';
 import { grpcPaused, storeOffline } from './serving-suspects.js';
 import { HOST_NETWORK, listSlowStoreCandidates } from './slow-suspects.js';
@@ -47,7 +47,7 @@ export function listStoreCandidates(store: Target, picture: TikvState): readonly
     linkLoss(store, picture),
     ...(isOver ? [] : [storeOffline(store, picture), grpcPaused(store, picture), ...listSlowStoreCandidates(store, picture)]),
   ];
-  return withObstacles(store, picture, withHostWords(store, suspects));
+  return withObstacles(store, picture, withHostMeasurements(store, suspects));
 }
 
 /** A host that is not there any more is not searched: PD alone says what is left to do. */
@@ -79,7 +79,7 @@ function assessDead(facts: TikvFacts, store: Target): Assessment {
   if (!host.value) return open(0.4, host.why);
   if (host.value.state !== 'exited') return refuted(hostSays(store, host.value), { against: [host.id] });
   if (host.value.stoppedByRequest) return refuted(`${store} was stopped by request`, { against: [host.id] });
-  const crash = crashWords(host.value);
+  const crash = describeCrashLoop(host.value);
   if (crash !== null) return refuted(`no start helps: ${crash}`, { against: [host.id] });
   if (host.value.startsAgain)
     return tooEarly(0.6, `${hostSays(store, host.value)}, and is about to start it again`, { for: [host.id] });
@@ -88,7 +88,7 @@ function assessDead(facts: TikvFacts, store: Target): Assessment {
     return open(0.4, `the host says that ${store} ended, yet its port answers`, { for: [host.id], against: [port.id] });
   const log = classifyLogEnding(facts, store);
   const aside = log.value === 'ends abruptly' ? ', its log ends abruptly' : '';
-  const reach = port.value ? `, its port: ${reachWords(port.value)}` : '';
+  const reach = port.value ? `, its port: ${describeReachability(port.value)}` : '';
   return supported(port.value ? 0.95 : 0.85, `${hostSays(store, host.value)}${reach}${aside}`, {
     for: [host.id, port.id, log.value === 'ends abruptly' ? log.id : null],
   });
@@ -136,19 +136,19 @@ function assessFrozen(facts: TikvFacts, store: Target): Assessment {
   const port = getStatusPortReport(facts, store);
   if (!port.value) return open(0.3, port.why, { for: [host.id] });
   const both = [host.id, port.id];
-  const reach = `its port: ${reachWords(port.value)}`;
+  const reach = `its port: ${describeReachability(port.value)}`;
   if (doesAnswer(port.value)) return refuted(`${words} and ${reach}`, { against: both });
   if (host.value.state === 'paused') {
     const waitedMs = deafMs(facts.picture, store);
     if (waitedMs < PATIENCE * timesOf(facts.picture).storeHeartbeatMs)
-      return tooEarly(0.6, `${words}, silent for ${ageWords(waitedMs)}: it may go on by itself`, { for: both });
+      return tooEarly(0.6, `${words}, silent for ${formatAge(waitedMs)}: it may go on by itself`, { for: both });
     return supported(0.95, `${words}, ${reach}`, { for: both });
   }
   if (isYoung(facts.picture, host.value))
     return tooEarly(0.2, `${youthOf(facts.picture, store, host.value)}, ${reach}`);
   const beat = heartbeatWithin(facts.picture, store, timesOf(facts.picture).storeHeartbeatMs);
   if (beat !== null && beat < deafMs(facts.picture, store))
-    return refuted(`${words}, and it sent a heartbeat ${ageWords(beat)} ago while its port was silent: it runs`, {
+    return refuted(`${words}, and it sent a heartbeat ${formatAge(beat)} ago while its port was silent: it runs`, {
       against: [host.id, facts.pictureId],
     });
   return open(0.4, `${words}, but ${reach}: starved, or frozen in a way that the host does not show`, {
@@ -186,7 +186,7 @@ function assessLink(facts: TikvFacts, store: Target): Assessment {
     return justBack(facts.picture, store) ?? supported(0.85, `${words} and its port answers, yet ${silence}`, grounds);
   if (port.value.kind === 'silent' && !port.value.connected)
     return supported(0.7, `${words}, yet neither our client gets a connection nor ${silence}`, grounds);
-  return open(0.3, `${words}, its port: ${reachWords(port.value)}, and ${silence}`, grounds);
+  return open(0.3, `${words}, its port: ${describeReachability(port.value)}, and ${silence}`, grounds);
 }
 
 /** PD hears of it. Peers that find it slow may mean a cut that PD does not know of yet, or no cut at all. */
@@ -227,13 +227,13 @@ function silenceOf(opinion: PdOpinion): string | null {
   if (opinion.kind !== 'listed' || opinion.store.state === 'Offline' || opinion.store.state === 'Tombstone')
     return null;
   const { state, leaders, pendingPeers } = opinion.store;
-  const age = opinion.silentMs === null ? 'ever' : `for ${ageWords(opinion.silentMs)}`;
+  const age = opinion.silentMs === null ? 'ever' : `for ${formatAge(opinion.silentMs)}`;
   const kept = leaders > 0 && pendingPeers === 0;
   const reach = kept ? `it keeps its ${leaders} leaders, so only its way to PD is cut` : 'its leaders went elsewhere';
   return `PD calls it ${state}, without a heartbeat ${age}; ${reach}`;
 }
 
-const hostSays = (store: Target, witness: ProcessStatus): string => `the host shows ${store} ${statusWords(witness)}`;
+const hostSays = (store: Target, witness: ProcessStatus): string => `the host shows ${store} ${describeProcessStatus(witness)}`;
 
 function opinionOn(picture: TikvState, name: Target): PdOpinion {
   const store = storeNamed(picture, name);

@@ -1,5 +1,5 @@
 import type { Assessment, Facts, CandidateCause } from '../../../src/subject/protocol.js';
-import { type ProcessStatus, statusWords } from '../../shared/processes/status.js';
+import { type ProcessStatus, describeProcessStatus } from '../../shared/processes/status.js';
 import type { ReportedFact } from '../../shared/processes/told.js';
 import { open, refuted } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
@@ -45,7 +45,7 @@ function assessProcesses(facts: TikvFacts, wrong: ProcessStatus['state']): Asses
     return refuted(`the host shows none of ${hosts.value.size} nodes ${wrong}`, {
       against: [hosts.id, ...(host ? [] : [citationOf(facts, buildStoresQuery())])],
     });
-  return open(0.4, hit.map(([node, status]) => `${node} ${statusWords(status)}`).join(', '), { for: [hosts.id] });
+  return open(0.4, hit.map(([node, status]) => `${node} ${describeProcessStatus(status)}`).join(', '), { for: [hosts.id] });
 }
 
 /** For the picture each host was asked about its nodes. */

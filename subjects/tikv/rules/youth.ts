@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { ProcessStatus } from '../../shared/processes/status.js';
-import { ageWords } from '../../shared/verdicts/age.js';
+import { formatAge } from '../../shared/verdicts/age.js';
 import { ageIn, timesOf } from '../picture/look-up.js';
 import type { TikvState } from '../picture.js';
 
@@ -10,5 +10,5 @@ export function isYoung(picture: TikvState, { startedAt }: ProcessStatus): boole
 }
 
 export function youthOf(picture: TikvState, store: Target, { startedAt }: ProcessStatus): string {
-  return `${store} started ${ageWords(ageIn(picture, startedAt))} ago and its first heartbeat is not due yet`;
+  return `${store} started ${formatAge(ageIn(picture, startedAt))} ago and its first heartbeat is not due yet`;
 }

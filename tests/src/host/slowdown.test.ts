@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { busyWords, isTooSlowFor, readScheduled, slowdownOf, startSlowdownWatch } from '../../../src/host/slowdown.js';
+import { describeSlowdown, isTooSlowFor, readScheduled, slowdownOf, startSlowdownWatch } from '../../../src/host/slowdown.js';
 
 const ms = (ran: number, waited: number) => ({ ranNs: ran * 1e6, waitedNs: waited * 1e6 });
 
@@ -26,7 +26,7 @@ describe('how much longer everything takes', () => {
   it('is borne five times as long by the slower time table', () => {
     expect([1.9, 2, 9.9, 10].map((slowdown) => isTooSlowFor('fast', slowdown))).toEqual([false, true, true, true]);
     expect([1.9, 2, 9.9, 10].map((slowdown) => isTooSlowFor('real', slowdown))).toEqual([false, false, false, true]);
-    expect(busyWords(4.23)).toBe('this machine is too busy: everything takes 4.2 times as long');
+    expect(describeSlowdown(4.23)).toBe('this machine is too busy: everything takes 4.2 times as long');
   });
 });
 

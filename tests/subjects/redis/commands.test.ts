@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { classify } from '../../../src/policy/classify.js';
-import { classifyWords, redisCall } from '../../../subjects/redis/commands.js';
+import { classifyRedisCommand, redisCall } from '../../../subjects/redis/commands.js';
 import { maskAnswer } from '../../../subjects/redis/rules/mask-answer.js';
 import { REDIS } from '../../../subjects/redis/subject.js';
 import { NO_SELF } from '../../support/no-self.js';
@@ -54,7 +54,7 @@ describe('commands of Redis', () => {
   });
 
   it('knows that a setting that is put back restarts and moves nothing', () => {
-    expect(classifyWords(['CONFIG', 'SET', 'maxmemory', '0'], 'cache-1')).toEqual({
+    expect(classifyRedisCommand(['CONFIG', 'SET', 'maxmemory', '0'], 'cache-1')).toEqual({
       ...{ kind: 'mutate', reversible: true, restorative: false },
       influence: { touches: ['cache-1 maxmemory'], takesAway: [] },
     });

@@ -11,7 +11,7 @@ import { fingerprint, type Violation } from '../../../src/domain/monitor/violati
 import { advance, NOTHING_WATCHED } from '../../../src/domain/monitor/watching.js';
 import { createRulesReasoner } from '../../../src/reasoner/rules.js';
 import { storeNamed, witnessOf } from '../../../subjects/tikv/picture/look-up.js';
-import { reachWords } from '../../../subjects/tikv/picture/words.js';
+import { describeReachability } from '../../../subjects/tikv/picture/words.js';
 import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { PROFILES } from '../../../subjects/tikv/profiles.js';
 import { TIKV } from '../../../subjects/tikv/subject.js';
@@ -218,7 +218,7 @@ function portSays(node: string, picture: TikvState): Reply {
   const reach = storeNamed(picture, node)?.reach;
   if (!reach?.known) return { exit: null, body: '', failure: 'no answer' };
   if (reach.value.kind === 'answers') return { exit: reach.value.status, body: '', durationMs: reach.value.ms };
-  return { exit: null, body: '', failure: reachWords(reach.value) };
+  return { exit: null, body: '', failure: describeReachability(reach.value) };
 }
 
 function seen(at: string, call: Call | null, exit: number | null): Omit<Evidence, 'id'> {

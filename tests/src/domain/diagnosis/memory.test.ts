@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import {
   type Hit,
-  hitWords,
+  formatHit,
   memoryLines,
   NOTHING_KNOWN,
   type Recurrence,
@@ -46,6 +46,6 @@ describe('what is remembered', () => {
   });
 
   it('is marked where something contradicts it', () => {
-    expect(hitWords({ ...hit, contradicted: 'tikv/7' })).toMatch(/^CONTRADICTED by tikv\/7: 4 days ago process-dead/);
+    expect(formatHit({ ...hit, contradicted: 'tikv/7' })).toMatch(/^CONTRADICTED by tikv\/7: 4 days ago process-dead/);
   });
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { basisHashOf, withCard } from '../../../../activities/basis-hash.js';
 import { type CardView, printCard } from '../../../../app/cli/decision-card.js';
 import type { BasisFact } from '../../../../src/domain/approval/proposal.js';
-import { basisWords, caseSections } from '../../../../src/domain/render/card.js';
+import { formatApprovalFacts, caseSections } from '../../../../src/domain/render/card.js';
 import { CARD, cardWith } from '../../../app/cli/cards.js';
 import { paper } from '../../../app/cli/paper.js';
 
@@ -17,13 +17,13 @@ describe('the words of a basis', () => {
       fact('step 2: target', 'tikv-1 (store)'),
       fact('step 2: impaired elsewhere', 'none'),
     ];
-    expect(basisWords(basis, 2)).toBe(
+    expect(formatApprovalFacts(basis, 2)).toBe(
       'step 1: target: tikv-0 (store) · impaired elsewhere: none · step 2: target: tikv-1 (store)',
     );
   });
 
   it('need not say whose they are where there is one step', () => {
-    expect(basisWords([fact('step 1: target', 'tikv-0 (store)')], 1)).toBe('target: tikv-0 (store)');
+    expect(formatApprovalFacts([fact('step 1: target', 'tikv-0 (store)')], 1)).toBe('target: tikv-0 (store)');
   });
 });
 

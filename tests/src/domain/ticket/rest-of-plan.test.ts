@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Step } from '../../../../src/domain/approval/proposal.js';
 import { evidenceId, hypothesisId, proposalId } from '../../../../src/domain/ids.js';
-import { ofStep, ranWords, restOf } from '../../../../src/domain/ticket/rest-of-plan.js';
+import { ofStep, describeStepsRun, restOf } from '../../../../src/domain/ticket/rest-of-plan.js';
 import type { Pending } from '../../../../src/domain/ticket/ticket.js';
 
 const TARGETS = ['tikv-1', 'tikv-2', 'tikv-3'];
@@ -46,7 +46,7 @@ const id = proposalId('rest');
 describe('what is left of a plan', () => {
   it('is the plan itself, with the id that answers name, while nothing of it ran', () => {
     expect(restOf(plan, { done: 0, id })).toBe(plan);
-    expect(ranWords(plan)).toBe('');
+    expect(describeStepsRun(plan)).toBe('');
   });
 
   it('counts its steps from 1 again, under an id of its own, with the facts that each rested on', () => {
@@ -57,12 +57,12 @@ describe('what is left of a plan', () => {
       'step 1: process = tikv-2',
       'step 2: process = tikv-3',
     ]);
-    expect(ranWords(rest)).toBe('1 of 3 steps ran');
+    expect(describeStepsRun(rest)).toBe('1 of 3 steps ran');
   });
 
   it('still tells how much of the whole ran when it stopped twice', () => {
     const rest = restOf(restOf(plan, { done: 1, id }), { done: 1, id });
     expect(rest.drafts).toHaveLength(1);
-    expect(ranWords(rest)).toBe('2 of 3 steps ran');
+    expect(describeStepsRun(rest)).toBe('2 of 3 steps ran');
   });
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import {
   errorsIn,
   isFlapping,
-  linkWords,
+  describeUnstableLink,
   resetsIn,
   unsteadyLinksIn,
 } from '../../../../subjects/shared/host-diagnostics/link.js';
@@ -28,7 +28,7 @@ describe('a link', () => {
     const [link] = unsteadyLinksIn(told(8, 35, 20, 6));
     expect(link).toEqual({ device: 'eth0', losses: 3, everyS: 15, steadyS: 6 });
     expect(isFlapping(link!)).toBe(true);
-    expect(linkWords('kv-1', link!)).toBe(
+    expect(describeUnstableLink('kv-1', link!)).toBe(
       'eth0 of kv-1 lost its link 3 times in five minutes, at most 15 s apart, and has had it for 6 s',
     );
   });
