@@ -72,7 +72,7 @@ async function carryOutStep(deps: ActDeps, input: ActInput): Promise<ActOutcome>
   if (forbidden) return refused(forbidden);
   const seen = basisOfStep(input.basis, input.step);
   if (input.undoes) {
-    if (!isInverseOf(seen, input.plan)) return refused('it is not the inverse that stood in the plan');
+    if (!isApprovedRollback(seen, input.plan)) return refused('it is not the inverse that stood in the plan');
   } else {
     const changes = basisChanges(seen, basis);
     if (changes.length > 0) return refused('the facts changed since policy decided on it', changes);
@@ -87,7 +87,7 @@ async function carryOutStep(deps: ActDeps, input: ActInput): Promise<ActOutcome>
  * Checks whether a step is the rollback that was approved with the plan. The other approval facts are not compared,
  * because the repair has changed them.
  */
-const isInverseOf = (seen: Basis, { describe, call }: Step): boolean =>
+const isApprovedRollback = (seen: Basis, { describe, call }: Step): boolean =>
   seen.find(({ fact }) => fact === 'undo')?.value === inverseBytes({ kind: 'restore', describe, call });
 
 interface Place {

@@ -1,10 +1,10 @@
 import { hasCard } from '../src/domain/approval/proposal.js';
 import { MedicError } from '../src/domain/errors.js';
-import { type Instant, instant, subjectOf } from '../src/domain/ids.js';
-import { needOf } from '../src/policy/authority.js';
+import { type Instant, instant, getTicketSubject } from '../src/domain/ids.js';
+import { getApprovalRequirement } from '../src/policy/authority.js';
 import { isEnough, type Scales, standing, type Weight, weigh, weighRequest } from '../src/policy/weigh.js';
 import type { Authorisation, AuthoriseActivities, AuthoriseInput } from '../workflows/activity-contract.js';
-import { matterOf, type PolicyDecisionDeps } from './ruling.js';
+import { loadApprovalRequest, type PolicyDecisionDeps } from './ruling.js';
 import { currentRun } from './run-id.js';
 
 export type AuthoriseDeps = Pick<PolicyDecisionDeps, 'policy' | 'authority' | 'now'>;
@@ -30,7 +30,7 @@ export function createAuthorise(deps: AuthoriseDeps): AuthoriseActivities {
         return { kind: 'reset', reason: 'the ticket was reset since it asked' };
       if (input.decision.answer === 'approve' && !hasCard(input.basis ?? []))
         return { kind: 'reset', reason: OLD_CARD };
-      return orRefused(async () => weighed(input, await scalesOf(deps, input)));
+      return orRefused(async () => weighed(input, await loadApprovalContext(deps, input)));
     },
     authoriseRequest: ({ request, ...about }) =>
       orRefused(async () => {
@@ -54,10 +54,10 @@ async function orRefused<T>(weighing: () => Promise<T>): Promise<T | Extract<Aut
 
 const refused = ({ code, reason }: Extract<Weight, { ok: false }>) => ({ kind: 'refused', code, reason }) as const;
 
-async function scalesOf(deps: AuthoriseDeps, input: AuthoriseInput): Promise<Scales> {
+async function loadApprovalContext(deps: AuthoriseDeps, input: AuthoriseInput): Promise<Scales> {
   const { proposal, ruling, basisHash } = input;
-  const { authority, matter } = await matterOf(deps, {
-    subject: subjectOf(input.ticket),
+  const { authority, matter } = await loadApprovalRequest(deps, {
+    subject: getTicketSubject(input.ticket),
     ruling,
     steps: proposal.steps,
   });
@@ -70,7 +70,7 @@ function weighed({ decision, approvals }: AuthoriseInput, scales: Scales): Autho
   if (decision.answer === 'deny') return { kind: 'counts', approvals: [] };
   const stand = standing(scales, [...approvals, { ...decision, expiresAt: decision.expiresAt ?? until(scales) }]);
   if (isEnough(scales, stand)) return { kind: 'counts', approvals: stand };
-  return { kind: 'more', approvals: stand, need: needOf(scales.authority, scales.matter) };
+  return { kind: 'more', approvals: stand, need: getApprovalRequirement(scales.authority, scales.matter) };
 }
 
 const until = ({ now }: Scales): Instant => instant(Date.parse(now) + UNSAID_MS);

@@ -7,7 +7,7 @@ import { cardTitle, planSections, type RuledPlan, type Section } from '../src/do
  * Returns the hash that approvals reference and signatures cover. It includes the facts, the commands, their rollbacks
  * and everything on the approval card.
  */
-export const basisHashOf = (basis: Basis): string => sha256(basisText(basis));
+export const hashApprovalFacts = (basis: Basis): string => sha256(basisText(basis));
 
 /**
  * Returns a plan's approval facts plus a hash of the card that the approver sees.

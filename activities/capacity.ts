@@ -17,7 +17,7 @@ export interface CapacityQuestion {
  * Returns the cause classes that must be refuted before these steps may run. The list is empty unless a step scales,
  * moves replicas or leaders, or restarts a target that is healthy according to `facts`.
  */
-export function upstreamOf({ room, rules, facts, steps }: CapacityQuestion): readonly string[] {
+export function listUpstreamCauses({ room, rules, facts, steps }: CapacityQuestion): readonly string[] {
   const { upstream = [] } = room.subject;
   if (upstream.length === 0) return [];
   const sick = new Set(brokenIn(room.subject, facts.picture, facts.at).map(({ target }) => target));
@@ -33,7 +33,7 @@ interface StepCapacityInput extends Pick<CapacityQuestion, 'room' | 'rules'> {
 function isAboutCapacity({ room, rules, step, sick }: StepCapacityInput): boolean {
   const kind = classify(step.call, rules).worst;
   const isHealthy = (target: Target) => !sick.has(target);
-  switch (capacityOf(room, step, kind)) {
+  switch (classifyCapacity(room, step, kind)) {
     case 'always':
       return true;
     case 'when-healthy':
@@ -47,7 +47,7 @@ function isAboutCapacity({ room, rules, step, sick }: StepCapacityInput): boolea
  * Returns a step's capacity classification. The call's classifier sets the minimum, and the catalogue action can be
  * stricter.
  */
-function capacityOf({ subject }: SubjectContext, step: Step, kind: CommandClass): Capacity | null {
+function classifyCapacity({ subject }: SubjectContext, step: Step, kind: CommandClass): Capacity | null {
   const action = subject.actions.find(({ name }) => name === step.action)?.capacity;
   const row = kind.kind === 'mutate' ? kind.capacity : undefined;
   return [action, row].includes('always') ? 'always' : (action ?? row ?? null);

@@ -3,7 +3,7 @@ import type { NotifyTarget } from '../src/config/notify.js';
 import type { Notification } from '../src/domain/ticket/notification.js';
 import { opensAlert, pagesAgain } from '../src/notify/pagerduty.js';
 import { post } from '../src/notify/post.js';
-import { type RequestOptions, requestOf } from '../src/notify/request.js';
+import { type RequestOptions, buildNotifyRequest } from '../src/notify/request.js';
 import type { DeliverActivities } from '../workflows/activity-contract.js';
 import { cancellation } from './cancellation.js';
 
@@ -49,7 +49,7 @@ async function page(deps: DeliverDeps, target: NotifyTarget, notification: Notif
 
 async function send({ secret, now }: DeliverDeps, target: NotifyTarget, notification: Notification): Promise<string> {
   const { name } = target;
-  const request = await requestOf({ target, notification, secret, now: now() });
+  const request = await buildNotifyRequest({ target, notification, secret, now: now() });
   const delivery = await post({ request, withinMs: WITHIN_MS, signal: cancellation() });
   switch (delivery.outcome) {
     case 'delivered':

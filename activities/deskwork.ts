@@ -1,5 +1,5 @@
 import type { WaitsConfig } from '../src/config/waits.js';
-import { actsOn, instant, subjectOf, ticketWorkflowId } from '../src/domain/ids.js';
+import { actsOn, instant, getTicketSubject, ticketWorkflowId } from '../src/domain/ids.js';
 import type { Admission, Ticket } from '../src/domain/ticket/ticket.js';
 import type { Archive } from '../src/evidence/archive.js';
 import type { BookkeepingActivities, TicketNotice } from '../workflows/activity-contract.js';
@@ -52,7 +52,7 @@ export function createBookkeepingActivities(deps: BookkeepingDeps): BookkeepingA
       return { ...(await deps.admission(subject)), causes, times: { ...times, ...waits } };
     },
     async openTurn({ ticket }) {
-      const open = await desk.openTickets(subjectOf(ticket));
+      const open = await desk.openTickets(getTicketSubject(ticket));
       return { run: currentRun(), others: open.filter((other) => other.ticket !== ticket) };
     },
     async gate(request) {

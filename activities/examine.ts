@@ -29,7 +29,7 @@ export function createExamine({ run, evidence, secrets, now }: ExamineDeps): Exa
     async examine({ agent, id, material, measured = [] }) {
       const began = now();
       const given = await evidence.get(material);
-      const also = await Promise.all(measured.map((one) => answerOf(one, evidence)));
+      const also = await Promise.all(measured.map((one) => loadMeasurement(one, evidence)));
       const packed = also.length > 0 ? pack([...unpack(given), ...also]) : given;
       const report = await run({ agent, packed, now: began }, cancellation());
       const seen = {
@@ -46,5 +46,5 @@ export function createExamine({ run, evidence, secrets, now }: ExamineDeps): Exa
   };
 }
 
-const answerOf = async ({ sha256, ...measured }: MeasuredEvidence, evidence: EvidenceStore): Promise<Material> =>
+const loadMeasurement = async ({ sha256, ...measured }: MeasuredEvidence, evidence: EvidenceStore): Promise<Material> =>
   asMaterial({ ...measured, ...(sha256 && { answer: await evidence.get(sha256) }) });

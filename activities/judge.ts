@@ -9,16 +9,16 @@ import {
 import type { Call } from '../src/domain/diagnosis/query.js';
 import { actsOn, type TicketId } from '../src/domain/ids.js';
 import type { Phase } from '../src/domain/ticket/phases.js';
-import { needOf } from '../src/policy/authority.js';
+import { getApprovalRequirement } from '../src/policy/authority.js';
 import { classify, type Rules } from '../src/policy/classify.js';
 import { evaluatePlanPolicy } from '../src/policy/judge.js';
 import type { PolicyActivities, PolicyEvaluationInput, PolicyEvaluation } from '../workflows/activity-contract.js';
-import { basisHashOf, withCard } from './basis-hash.js';
+import { hashApprovalFacts, withCard } from './basis-hash.js';
 import { cancellation } from './cancellation.js';
-import { upstreamOf } from './capacity.js';
+import { listUpstreamCauses } from './capacity.js';
 import { brokenIn } from './health.js';
-import { type SubjectContext, type SubjectContexts, getSubjectContext, rulesOf } from './room.js';
-import { type Facts, buildPolicyInput, matterOf, onFreshFacts, type PolicyDecisionDeps } from './ruling.js';
+import { type SubjectContext, type SubjectContexts, getSubjectContext, getClassifierRules } from './room.js';
+import { type Facts, buildPolicyInput, loadApprovalRequest, onFreshFacts, type PolicyDecisionDeps } from './ruling.js';
 import { currentRun } from './run-id.js';
 import { withTrial } from './trial.js';
 
@@ -39,7 +39,7 @@ export function createPolicyActivities(deps: PolicyActivityDeps): PolicyActiviti
       const input = { ...asked, drafts: asked.drafts.flatMap((draft) => stepsOfPlaybook(room, draft)) };
       const unknown = input.drafts.find((draft) => isUnknownAction(room, draft));
       const judgement = unknown
-        ? refusal(input, `the catalogue has no such action: ${nameOf(unknown)}`)
+        ? refusal(input, `the catalogue has no such action: ${getDraftName(unknown)}`)
         : await onFreshFacts(room, { now: deps.now, signal: cancellation() }, (facts) =>
             rule(deps, room, input, facts),
           );
@@ -55,7 +55,7 @@ async function rule(
   { ticket, agent, phase, proposal, drafts, why = [], askFirst }: PolicyEvaluationInput,
   facts: Facts,
 ): Promise<PolicyEvaluation> {
-  const rules = rulesOf(room, deps.self);
+  const rules = getClassifierRules(room, deps.self);
   const steps = drafts
     .map((draft) => (draft.kind === 'patch' ? byHand(ticket, draft) : toStep(room, facts, draft, rules)))
     .filter((step): step is Step => step !== null);
@@ -70,7 +70,7 @@ async function rule(
   );
   const ruling = worst([judged.ruling, ...ruled.map((step) => step.ruling)]);
   const asked = { subject: room.subject.name, ruling: ruling.kind, steps };
-  const { authority, matter } = await matterOf(deps, asked);
+  const { authority, matter } = await loadApprovalRequest(deps, asked);
   const plan = {
     proposal: { ...proposal, steps },
     steps: ruled,
@@ -81,12 +81,12 @@ async function rule(
     ...plan,
     ruling,
     basis,
-    basisHash: basisHashOf(basis),
+    basisHash: hashApprovalFacts(basis),
     broken: brokenIn(room.subject, facts.picture, facts.at).map((v) => v.fingerprint),
     rate: judged.steps.find((step) => step.rate)?.rate ?? null,
-    upstream: upstreamOf({ room, rules, facts, steps }),
+    upstream: listUpstreamCauses({ room, rules, facts, steps }),
     run: currentRun(),
-    need: needOf(authority, matter),
+    need: getApprovalRequirement(authority, matter),
   };
 }
 
@@ -114,7 +114,7 @@ const isUnknownAction = ({ subject, patches }: SubjectContext, draft: StepDraft)
     ? patches === undefined
     : draft.kind === 'action' && !subject.actions.some((action) => action.name === draft.action);
 
-const nameOf = (draft: StepDraft): string => (draft.kind === 'action' ? draft.action : draft.describe);
+const getDraftName = (draft: StepDraft): string => (draft.kind === 'action' ? draft.action : draft.describe);
 
 function inputsFor(
   deps: PolicyActivityDeps,
@@ -144,7 +144,7 @@ function toStep(
 ): Step | null {
   if (draft.kind === 'call') {
     const { describe, call, target, undo } = draft;
-    const inverse = inverseOf(call, rules, undo);
+    const inverse = buildRollback(call, rules, undo);
     const asks = inverse.kind === 'none' ? { isCheck: true as const } : {};
     return { describe, action: null, target, call, inverse, timeoutMs: CALL_TIMEOUT_MS, ...asks };
   }
@@ -174,7 +174,7 @@ const byHand = (ticket: TicketId, { describe, patch, target }: Extract<StepDraft
  * Returns the rollback for an ad hoc call. A user-supplied rollback is displayed but untested, so the step still needs
  * two approvers.
  */
-function inverseOf(call: Call, rules: Rules, undo?: string): Inverse {
+function buildRollback(call: Call, rules: Rules, undo?: string): Inverse {
   const { worst } = classify(call, rules);
   const isQuery = worst.kind === 'read' || (worst.kind === 'mutate' && worst.query !== undefined);
   return isQuery

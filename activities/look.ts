@@ -1,7 +1,7 @@
 import type { Evidence } from '../src/domain/diagnosis/evidence.js';
 import { MAX_CALLS_PER_QUERY } from '../src/domain/diagnosis/next-step.js';
 import type { Call } from '../src/domain/diagnosis/query.js';
-import { instant, subjectOf } from '../src/domain/ids.js';
+import { instant, getTicketSubject } from '../src/domain/ids.js';
 import { isAbout } from '../src/domain/ticket/concern.js';
 import { describeEvidence } from '../src/evidence/describe.js';
 import type { EvidenceStore } from '../src/evidence/store.js';
@@ -38,7 +38,7 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
 
   return {
     async look({ ticket, id, call }): Promise<Evidence> {
-      const room = getSubjectContext(deps.rooms, subjectOf(ticket));
+      const room = getSubjectContext(deps.rooms, getTicketSubject(ticket));
       const began = deps.now();
       const answer = masked(room, call, await runQuery(deps, room, call));
       deps.onLook(call);
@@ -59,7 +59,7 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
     },
 
     async lookAtPicture({ ticket, id, about = [], expects }): Promise<StateObservation> {
-      const room = getSubjectContext(deps.rooms, subjectOf(ticket));
+      const room = getSubjectContext(deps.rooms, getTicketSubject(ticket));
       const began = deps.now();
       const picture = await room.eyes.observe('placement', cancellation());
       const lines = room.subject.summary(picture);

@@ -1,6 +1,6 @@
-import { yardstickOf } from '../src/agents/deploy-verification/yardstick.js';
+import { getDeployCriteria } from '../src/agents/deploy-verification/yardstick.js';
 import { unpack } from '../src/agents/material.js';
-import { measuredDeploys, prometheusOf } from '../src/config/measured-deploys.js';
+import { measuredDeploys, getSubjectPrometheus } from '../src/config/measured-deploys.js';
 import type { Yardstick } from '../src/domain/agents/objective.js';
 import { instant } from '../src/domain/ids.js';
 import { type DescribeDeps, describeEvidence } from '../src/evidence/describe.js';
@@ -22,11 +22,11 @@ export function createMeasure({ medic, evidence, env, now }: MeasureDeps): Measu
   return {
     async yardstick({ material }): Promise<Yardstick | null> {
       const [packed, config] = await Promise.all([evidence.store.get(material), medic()]);
-      const yardstick = yardstickOf(unpack(packed), { rules: measuredDeploys(config), now: now() });
-      return yardstick && prometheusOf(config, yardstick.subject) ? yardstick : null;
+      const yardstick = getDeployCriteria(unpack(packed), { rules: measuredDeploys(config), now: now() });
+      return yardstick && getSubjectPrometheus(config, yardstick.subject) ? yardstick : null;
     },
     async measure({ id, objective, from, until, subject }) {
-      const settings = prometheusOf(await medic(), subject);
+      const settings = getSubjectPrometheus(await medic(), subject);
       if (!settings) throw new Error('medic.yaml names no `tools.prometheus` any more');
       const prometheus = createPrometheus(settings, env);
       const call = promRange(objective.query ?? objective.series, { from, until });

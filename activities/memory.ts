@@ -1,6 +1,6 @@
 import { ApplicationFailure } from '@temporalio/activity';
 import type { OddSetting } from '../src/domain/diagnosis/memory.js';
-import { instant, subjectOf } from '../src/domain/ids.js';
+import { instant, getTicketSubject } from '../src/domain/ids.js';
 import type { KnowledgeBase } from '../src/knowledge/knowledge.js';
 import type { MemoryActivities } from '../workflows/activity-contract.js';
 import { type SubjectContexts, getSubjectContext } from './room.js';
@@ -24,7 +24,7 @@ export interface MemoryDeps {
 export function createMemory({ rooms, knowledge, settings, now }: MemoryDeps): MemoryActivities {
   return {
     async recall({ ticket, violations }) {
-      const subject = subjectOf(ticket);
+      const subject = getTicketSubject(ticket);
       const { causes } = getSubjectContext(rooms, subject).subject;
       const question = { subject, violations, causes, now: instant(now()) };
       const [found, odd] = await Promise.all([knowledge.recall(question), settings(subject)]);

@@ -1,11 +1,11 @@
 import type { Approval } from '../src/domain/approval/approval.js';
 import type { PolicyDecision } from '../src/domain/approval/proposal.js';
 import { actsOn, type Instant, instant } from '../src/domain/ids.js';
-import { needOf } from '../src/policy/authority.js';
+import { getApprovalRequirement } from '../src/policy/authority.js';
 import { isEnough, type Scales, standing, weigh } from '../src/policy/weigh.js';
 import type { ActInput } from '../workflows/activity-contract.js';
-import { basisHashOf } from './basis-hash.js';
-import { matterOf, type PolicyDecisionDeps } from './ruling.js';
+import { hashApprovalFacts } from './basis-hash.js';
+import { loadApprovalRequest, type PolicyDecisionDeps } from './ruling.js';
 import { currentRun } from './run-id.js';
 
 type PermissionDeps = Pick<PolicyDecisionDeps, 'policy' | 'authority' | 'now'>;
@@ -20,8 +20,8 @@ export async function whyNot(deps: PermissionDeps, input: ActInput, ruling: Poli
     return `policy now says ${ruling.kind}: ${ruling.reason}`;
   if (input.run !== undefined && input.run !== currentRun()) return 'the ticket was reset since it was approved';
   const asked = { subject: actsOn(input), ruling: ruling.kind, steps: [input.plan] };
-  const { authority, matter } = await matterOf(deps, asked);
-  const basisHash = basisHashOf(input.basis);
+  const { authority, matter } = await loadApprovalRequest(deps, asked);
+  const basisHash = hashApprovalFacts(input.basis);
   // An approval also covers the rollback, even if the approval has since expired.
   const now = input.undoes ?? instant(deps.now());
   const scales: Scales = { authority, matter, run: currentRun(), proposal: input.proposal, basisHash, now };
@@ -35,7 +35,7 @@ function whyNotEnough(scales: Scales, approvals: readonly Approval[]): string | 
     const weight = weigh(scales, approval);
     return weight.ok ? [] : [`the approval of ${approval.by} does not count any more: ${weight.reason}`];
   });
-  const { people } = needOf(scales.authority, scales.matter);
+  const { people } = getApprovalRequirement(scales.authority, scales.matter);
   return [...lost, `it has ${stand.length} of ${people} approvals`].join('; ');
 }
 

@@ -29,7 +29,7 @@ export function getSubjectContext(rooms: SubjectContexts, subject: string): Subj
 }
 
 /** Returns the rules used to classify calls to this subject. */
-export const rulesOf = ({ subject, endpoints, hosts }: SubjectContext, self: SelfScope): Rules => ({
+export const getClassifierRules = ({ subject, endpoints, hosts }: SubjectContext, self: SelfScope): Rules => ({
   commandRows: subject.commandRows,
   httpRows: subject.httpRows,
   self,

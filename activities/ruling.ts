@@ -13,7 +13,7 @@ import type { QuorumState } from '../src/policy/quorum-picture.js';
 import type { SelfScope } from '../src/policy/rows/self.js';
 import type { CheckVerdict } from '../src/subject/protocol.js';
 import type { DispatcherPort } from '../workflows/contract.js';
-import { type SubjectContext, rulesOf } from './room.js';
+import { type SubjectContext, getClassifierRules } from './room.js';
 
 export interface PolicyDecisionDeps {
   readonly desk: Pick<DispatcherPort, 'recentRuns'>;
@@ -118,7 +118,7 @@ export async function buildPolicyInput(
     scope: { agent: scope.name, actions: scope.actions },
     autonomy: lowest(policyFile.autonomy, autonomy[room.subject.name]),
     policy: policyFile,
-    rules: rulesOf(room, self),
+    rules: getClassifierRules(room, self),
     quorum: room.subject.quorum(picture),
     // The precondition of a rollback is that the step's effect is present.
     precondition: patchState(room, ask) ?? action?.[isUndo ? 'isDone' : 'precondition'](picture, target) ?? null,
@@ -144,7 +144,7 @@ function patchState(
 }
 
 /** Returns the approval request and the approver rules from the current configuration. */
-export async function matterOf(
+export async function loadApprovalRequest(
   deps: Pick<PolicyDecisionDeps, 'policy' | 'authority'>,
   { subject, ruling, steps }: Pick<Matter, 'subject' | 'ruling' | 'steps'>,
 ): Promise<{ readonly authority: Authority; readonly matter: Matter }> {

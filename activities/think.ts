@@ -45,7 +45,7 @@ export function createThink({ rooms, evidence, onFailure }: ThinkDeps): ThinkAct
         // The next attempt reads this attempt's paid calls and failures from the last heartbeat.
         Context.current().heartbeat(carried(attempt));
         await stopIfCancelled();
-        throw notStored(error) ?? failureOf(error);
+        throw notStored(error) ?? toActivityFailure(error);
       } finally {
         stop();
         if (onFailure) attempt.failures.slice(told).forEach(onFailure);
@@ -70,7 +70,7 @@ function thisAttempt(): Attempt {
 }
 
 /** Converts a reasoner error to an activity failure. A `MedicError` is not retried, but an overloaded model is. */
-function failureOf(error: unknown): unknown {
+function toActivityFailure(error: unknown): unknown {
   if (error instanceof MedicError)
     return ApplicationFailure.create({ type: error.code, message: error.message, nonRetryable: true, cause: error });
   if (error instanceof ModelFailure)

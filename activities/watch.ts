@@ -99,7 +99,7 @@ async function watchSubject(deps: WatchDeps, room: SubjectContext, histories: Ma
     });
     histories.set(subject, unknown.histories);
     const findings = { ...next.findings, active: [...next.findings.active, ...unknown.violations] };
-    deps.onSample(subject, at, await tell(findings, at), gapsOf(checks, sources));
+    deps.onSample(subject, at, await tell(findings, at), collectSampleGaps(checks, sources));
     if (isCalm(findings) && deps.share?.isOneTooMany()) return;
     await context.sleep(Math.max(0, began + room.watch.sampleMs - deps.now()));
   }
@@ -110,7 +110,7 @@ function describeFailure(sources: readonly MissingSource[]): string | null {
   return failed ? `no data from ${failed.name}: ${failed.reason}` : null;
 }
 
-const gapsOf = (checks: readonly Check[], sources: readonly MissingSource[]): SampleGaps => ({
+const collectSampleGaps = (checks: readonly Check[], sources: readonly MissingSource[]): SampleGaps => ({
   unknown: checks.filter(({ known }) => !known).map(({ invariant }) => invariant),
   coverage: {
     unknownChecks: checks

@@ -1,6 +1,6 @@
 import type { Exported } from '../app/eval/exported.js';
 import { NO_FAULT } from '../app/eval/scoring/campaign.js';
-import { type ArmScore, type FaultScore, type Score, scoresOf } from '../app/eval/scoring/scores.js';
+import { type ArmScore, type FaultScore, type Score, computeScores } from '../app/eval/scoring/scores.js';
 import { type Interval, type Share, wilson } from '../app/eval/scoring/wilson.js';
 
 const ARMS = [
@@ -15,7 +15,7 @@ const FAULTS = [
 /** Renders the tables committed in `docs/results.md`, with results per operator and per fault. */
 export function campaignTables({ campaign, trials }: Pick<Exported, 'campaign' | 'trials'>): string {
   const nobody = campaign.arms.flatMap(({ name, operator }) => (operator === 'none' ? [name] : []));
-  const { arms, faults, voids } = scoresOf(trials, nobody);
+  const { arms, faults, voids } = computeScores(trials, nobody);
   const cared = faults.filter(({ arm, fault }) => !nobody.includes(arm) && fault !== NO_FAULT);
   const days = trials.map(({ at }) => at.slice(0, 10)).sort();
   const planned = campaign.arms.map(({ name, repeats }) => `${repeats} with \`${name}\``).join(', ');
@@ -62,7 +62,7 @@ const TRIED_EACH = 3;
 
 /** Renders a comparison of the faults that both projects tested, with a total row. */
 export function besideEarlier({ trials }: Pick<Exported, 'trials'>): string {
-  const { faults } = scoresOf(trials, []);
+  const { faults } = computeScores(trials, []);
   const ownOf = (fault: string): Share =>
     faults.find((row) => row.fault === fault && row.arm === 'rules')?.score ?? { wins: 0, of: 0 };
   const rows = EARLIER.map(([fault, ...wins]) => ({

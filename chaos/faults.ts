@@ -38,4 +38,4 @@ export async function findFault(name: string, subject?: string): Promise<FoundFa
 }
 
 /** Returns the fault that an injection was made from. */
-export const faultOf = async ({ fault }: Injection): Promise<Fault> => (await findFault(fault)).fault;
+export const getInjectedFault = async ({ fault }: Injection): Promise<Fault> => (await findFault(fault)).fault;

@@ -33,13 +33,13 @@ export interface ChaosJournal {
  *   injected.
  */
 export function openChaosJournal(dir: string): ChaosJournal {
-  const write = (entry: JournalEntry) => writeEntry(fileOf(dir, entry.injection.id), entry);
+  const write = (entry: JournalEntry) => writeEntry(getEntryPath(dir, entry.injection.id), entry);
   return {
     begun: (injection) => write({ injection, state: 'begun' }),
     injected: (injection) => write({ injection, state: 'injected' }),
     healed: (injection, healing) => write({ injection, state: 'healed', healing }),
     get(id) {
-      if (names(dir).includes(nameOf(id))) return readEntry(fileOf(dir, id));
+      if (names(dir).includes(toFileName(id))) return readEntry(getEntryPath(dir, id));
       throw new MedicError('MEDIC_CHAOS_UNKNOWN_INJECTION', `no injection ${id} is recorded`);
     },
     list: () =>
@@ -60,12 +60,12 @@ function writeEntry(file: string, entry: JournalEntry): void {
   renameSync(`${file}.new`, file);
 }
 
-function fileOf(dir: string, id: string): string {
-  return join(dir, nameOf(id));
+function getEntryPath(dir: string, id: string): string {
+  return join(dir, toFileName(id));
 }
 
 /** Converts an ID, which may be user input, to a safe file name. */
-function nameOf(id: string): string {
+function toFileName(id: string): string {
   return `${id.replaceAll(/[^\w-]/g, '_')}.json`;
 }
 

@@ -53,10 +53,10 @@ export async function runMatrix(
 const CLAIMS = ['confirmed', 'effect', 'gone', 'identical'] as const;
 
 /** Returns the checks that a tested fault failed. Empty for a skipped fault. */
-export const missingOf = (row: MatrixRow): readonly string[] =>
+export const listFailedChecks = (row: MatrixRow): readonly string[] =>
   row.skipped === null ? CLAIMS.filter((claim) => !row[claim]) : [];
 
-export const hasRowPassed = (row: MatrixRow): boolean => missingOf(row).length === 0;
+export const hasRowPassed = (row: MatrixRow): boolean => listFailedChecks(row).length === 0;
 
 async function tryFault(fault: Fault, on: OfKind, journal: ChaosJournal): Promise<MatrixRow> {
   const began = performance.now();
@@ -105,7 +105,7 @@ async function isAsItShouldBe(
   on: OfKind,
   { fault, injection, before }: { readonly fault: Fault; readonly injection: Injection; readonly before: string },
 ): Promise<boolean> {
-  const isHarmed = async () => (await fault.truth(injection)) === 'present' && (await presentOf(on)) !== before;
+  const isHarmed = async () => (await fault.truth(injection)) === 'present' && (await takeSnapshot(on)) !== before;
   return fault.targets === 'nothing' ? !(await isHarmed()) : comesTrue(isHarmed, SEEN_WITHIN_MS);
 }
 
@@ -124,9 +124,9 @@ async function atRest({ kind, lab }: OfKind): Promise<void> {
  * while it moves replicas.
  */
 const isAsBefore = (on: OfKind, before: string): Promise<boolean> =>
-  comesTrue(async () => (await presentOf(on)) === before, AS_BEFORE_WITHIN_MS);
+  comesTrue(async () => (await takeSnapshot(on)) === before, AS_BEFORE_WITHIN_MS);
 
-const presentOf = ({ kind, lab }: OfKind): Promise<string> => kind.snapshot(lab.dir).catch(() => 'it does not answer');
+const takeSnapshot = ({ kind, lab }: OfKind): Promise<string> => kind.snapshot(lab.dir).catch(() => 'it does not answer');
 
 const comesTrue = (holds: () => Promise<boolean>, withinMs: number): Promise<boolean> =>
   pollUntil(holds, (isTrue) => isTrue, { withinMs, everyMs: POLL_INTERVAL_MS });

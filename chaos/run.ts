@@ -1,5 +1,5 @@
 import { MedicError } from '../src/domain/errors.js';
-import { faultOf, findFault } from './faults.js';
+import { getInjectedFault, findFault } from './faults.js';
 import type { ChaosJournal } from './journal.js';
 import { typeOfLab } from './labs.js';
 import { openOwnLab } from './own-lab.js';
@@ -25,7 +25,7 @@ export async function injectFault({
   target,
   journal,
 }: InjectRequest): Promise<{ injection: Injection; confirmation: Confirmation }> {
-  const { fault, type } = await findFault(name, await subjectOf(labDir));
+  const { fault, type } = await findFault(name, await detectServiceType(labDir));
   const lab = await openOwnLab(labDir, (await type.lab()).connect);
   const support = await fault.supports(lab);
   if (!support.supported) throw new MedicError('MEDIC_CHAOS_TARGET', `${name} is not possible here: ${support.reason}`);
@@ -37,7 +37,7 @@ export async function injectFault({
 }
 
 /** Returns the lab's service type, which is needed because several types share some faults. */
-const subjectOf = (labDir: string): Promise<string | undefined> =>
+const detectServiceType = (labDir: string): Promise<string | undefined> =>
   typeOfLab(labDir).then(
     ({ name }) => name,
     () => undefined,
@@ -51,7 +51,7 @@ export async function healInjection({
   injection: Injection;
   journal: ChaosJournal;
 }): Promise<Healing> {
-  const healing = await (await faultOf(injection)).heal(injection);
+  const healing = await (await getInjectedFault(injection)).heal(injection);
   journal.healed(injection, healing);
   return healing;
 }

@@ -8,7 +8,7 @@ const NONE_ENDED: CampaignTally = { won: 0, lost: 0, void: 0 };
 export async function campaign(input: CampaignInput): Promise<CampaignTally> {
   const { name, trials, parallel = 1 } = input;
   let tally = input.ended ?? NONE_ENDED;
-  let next = countOf(tally);
+  let next = countFinishedTrials(tally);
   async function runInTurn(): Promise<void> {
     while (next < trials.length && !workflowInfo().continueAsNewSuggested) {
       next += 1;
@@ -26,6 +26,6 @@ export async function campaign(input: CampaignInput): Promise<CampaignTally> {
   return tally;
 }
 
-const countOf = ({ won, lost, void: left }: CampaignTally): number => won + lost + left;
+const countFinishedTrials = ({ won, lost, void: left }: CampaignTally): number => won + lost + left;
 
 const formatTally = ({ won, lost, void: left }: CampaignTally): string => `${won} won, ${lost} lost, ${left} void`;

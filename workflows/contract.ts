@@ -12,7 +12,7 @@ import type {
   LeaseRequest,
   Release,
   Reopening,
-  RunsOf,
+  ActionRunFilter,
 } from '../src/domain/dispatch/desk.js';
 import type { Instant, ProposalId, TicketId } from '../src/domain/ids.js';
 import type { Report, Violation } from '../src/domain/monitor/violation.js';
@@ -282,7 +282,7 @@ export interface DispatcherPort {
   lease(request: LeaseRequest): Promise<LeaseAnswer>;
   release(input: { readonly subject: string } & Release): Promise<void>;
   /** Runs of an action on a target within the time, over all tickets. */
-  recentRuns(of: RunsOf & { readonly subject: string }): Promise<number>;
+  recentRuns(of: ActionRunFilter & { readonly subject: string }): Promise<number>;
   /** Tickets of the subject whose workflow runs; none when the desk does not answer. */
   openTickets(subject: string): Promise<readonly OtherTicket[]>;
 }

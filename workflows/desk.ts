@@ -28,12 +28,12 @@ import {
   isOutdated,
   type LeaseAnswer,
   type LeaseRequest,
-  maintenanceOf,
+  getMaintenanceState,
   openTickets,
-  outlineOf,
+  summarizeReport,
   pruneDispatcherState,
   type Release,
-  recurrenceOf,
+  findRecurredTicket,
   releaseLease,
   reopenTicket,
   type Unfreeze,
@@ -96,7 +96,7 @@ export async function desk(input: DispatcherInput): Promise<void> {
   const list = listedAs(LISTED.desk);
   const show = () => {
     setCurrentDetails(describeDispatcher(state));
-    const holds: DispatcherHolds = { back: state.frozen !== null || maintenanceOf(state).open.length > 0 };
+    const holds: DispatcherHolds = { back: state.frozen !== null || getMaintenanceState(state).open.length > 0 };
     list(holds);
   };
   const update = (change: (desk: DispatcherState) => DispatcherState) => {
@@ -177,7 +177,7 @@ async function carryOut(
 function isKnown({ get, update }: DispatcherContext, message: Report): boolean {
   if (message.cleared !== undefined) return false;
   if (isOutdated(get().lastReport, message)) return true;
-  update((desk) => ({ ...desk, lastReport: outlineOf(message) }));
+  update((desk) => ({ ...desk, lastReport: summarizeReport(message) }));
   return false;
 }
 
@@ -204,7 +204,7 @@ async function file({ input, books }: Handling, target: string | null, violation
     subject: input.subject,
     at,
     violations,
-    recurrenceOf: recurrenceOf(desk, fingerprints, { now: at, withinMs: input.recurrenceMs }),
+    recurrenceOf: findRecurredTicket(desk, fingerprints, { now: at, withinMs: input.recurrenceMs }),
     flapping: isFlapping(desk, target, at),
   };
   const open: OpenTicket = { id, openedAt: at, target, active: violations };
@@ -240,7 +240,7 @@ function describeDispatcher(desk: DispatcherState): string {
       ? [inMarkdown(`Last opened by ${opened.endedBy} at ${opened.endedAt}, frozen by ${opened.by}: ${opened.reason}`)]
       : []),
     ...(refused ? [inMarkdown(refused)] : []),
-    ...maintenanceOf(desk).open.map(
+    ...getMaintenanceState(desk).open.map(
       ({ id, target, until, by, reason, recorded }) =>
         `**Maintenance** ${inMarkdown(`${id} of ${target ?? 'all'} by ${by} until ${until}: ${reason}`)} (${recorded.length} recorded)`,
     ),

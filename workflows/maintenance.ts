@@ -1,6 +1,6 @@
 import { ApplicationFailure, condition, patched } from '@temporalio/workflow';
 import { type CorrelationRules, correlate, type Dispatch } from '../src/domain/dispatch/correlation.js';
-import { type DispatcherState, maintenanceOf } from '../src/domain/dispatch/desk.js';
+import { type DispatcherState, getMaintenanceState } from '../src/domain/dispatch/desk.js';
 import {
   closeWindow,
   faultOfMaintenance,
@@ -21,7 +21,7 @@ import { isWeighed, mayOpen } from './freeze.js';
 
 /** Validator of update `maintain`. */
 export function refuseMisshapen({ get }: DispatcherContext, request: MaintenanceRequest): void {
-  const fault = faultOfMaintenance(request, maintenanceOf(get()));
+  const fault = faultOfMaintenance(request, getMaintenanceState(get()));
   if (fault) throw refusal('MEDIC_MAINTENANCE_SHAPE', fault);
 }
 
@@ -29,7 +29,7 @@ export function refuseMisshapen({ get }: DispatcherContext, request: Maintenance
 export async function maintain(books: DispatcherContext, request: MaintenanceRequest): Promise<MaintenanceWindow> {
   const { target } = request;
   if (target !== null) await refuseUnknown(books, target);
-  const opened = openWindow(maintenanceOf(books.get()), request, books.now());
+  const opened = openWindow(getMaintenanceState(books.get()), request, books.now());
   books.update((desk) => ({ ...desk, maintenance: opened.book }));
   return opened.window;
 }
@@ -45,22 +45,22 @@ async function refuseUnknown({ subject, get }: DispatcherContext, target: string
 }
 
 /** Validator of update `endMaintenance`. */
-export const refuseNoWindow = (books: DispatcherContext, end: WindowEnd): void => void openOf(books, end);
+export const refuseNoWindow = (books: DispatcherContext, end: WindowEnd): void => void requireOpenWindow(books, end);
 
 /** Ends a window now, if whoever asks may; what is left of it is filed by the main loop. @returns its time as it was */
 export async function endWindow(books: DispatcherContext, end: WindowEnd): Promise<MaintenanceWindow> {
-  const run = windowName(books.subject, openOf(books, end));
+  const run = windowName(books.subject, requireOpenWindow(books, end));
   const signed = isWeighed() ? await mayOpen(books, { purpose: 'end of maintenance', run, request: end }) : undefined;
-  const ended = { ...openOf(books, end), until: books.now(), endedBy: end.by, signed };
-  const book = maintenanceOf(books.get());
+  const ended = { ...requireOpenWindow(books, end), until: books.now(), endedBy: end.by, signed };
+  const book = getMaintenanceState(books.get());
   const open = book.open.map((window) => (window.id === end.id ? ended : window));
   books.update((desk) => ({ ...desk, maintenance: { ...book, open } }));
   return ended;
 }
 
 /** It may have ended while whoever asks was looked up. */
-function openOf({ get }: DispatcherContext, { id }: WindowEnd): MaintenanceWindow {
-  const window = maintenanceOf(get()).open.find((each) => each.id === id);
+function requireOpenWindow({ get }: DispatcherContext, { id }: WindowEnd): MaintenanceWindow {
+  const window = getMaintenanceState(get()).open.find((each) => each.id === id);
   if (!window) throw refusal('MEDIC_MAINTENANCE_UNKNOWN', `no window ${id} is open`);
   return window;
 }
@@ -75,8 +75,8 @@ export const getCorrelationRules = (): CorrelationRules => ({
 export function withoutHeld({ get, update }: DispatcherContext, report: Report): Report {
   const desk = get();
   const known = new Set(desk.tickets.flatMap(({ active }) => active.map(({ fingerprint }) => fingerprint)));
-  const held = holdBack(maintenanceOf(desk), report, known);
-  if (held.book !== maintenanceOf(desk)) update((now) => ({ ...now, maintenance: held.book }));
+  const held = holdBack(getMaintenanceState(desk), report, known);
+  if (held.book !== getMaintenanceState(desk)) update((now) => ({ ...now, maintenance: held.book }));
   return held.report;
 }
 
@@ -87,11 +87,11 @@ export function withoutHeld({ get, update }: DispatcherContext, report: Report):
  */
 export function closeOver(books: DispatcherContext): Dispatch | null {
   const at = books.now();
-  const over = windowsOver(maintenanceOf(books.get()), at);
+  const over = windowsOver(getMaintenanceState(books.get()), at);
   if (over.length === 0) return null;
   const left: Violation[] = [];
   for (const { id, endedBy } of over) {
-    const closed = closeWindow(maintenanceOf(books.get()), id, { now: at, by: endedBy });
+    const closed = closeWindow(getMaintenanceState(books.get()), id, { now: at, by: endedBy });
     books.update((desk) => ({ ...desk, maintenance: closed.book }));
     left.push(...closed.left);
   }
@@ -102,14 +102,14 @@ export function closeOver(books: DispatcherContext): Dispatch | null {
 
 /** Waits for `woken`, at most until the next window ends. Without a window it is a plain wait, as it always was. */
 export async function waitOrWindowEnd({ get, now }: DispatcherContext, woken: () => boolean): Promise<void> {
-  const leftMs = nextEndMs(maintenanceOf(get()), now());
-  const changed = maintenanceOf(get()).open;
-  const isDifferent = () => maintenanceOf(get()).open.length !== changed.length || isEnded(get(), now());
+  const leftMs = nextEndMs(getMaintenanceState(get()), now());
+  const changed = getMaintenanceState(get()).open;
+  const isDifferent = () => getMaintenanceState(get()).open.length !== changed.length || isEnded(get(), now());
   const isWoken = () => woken() || isDifferent();
   if (leftMs === null) await condition(isWoken);
   else if (leftMs > 0) await condition(isWoken, leftMs, { summary: 'until a maintenance window ends' });
 }
 
-const isEnded = (desk: DispatcherState, now: Instant): boolean => windowsOver(maintenanceOf(desk), now).length > 0;
+const isEnded = (desk: DispatcherState, now: Instant): boolean => windowsOver(getMaintenanceState(desk), now).length > 0;
 
 const refusal = (type: string, message: string) => ApplicationFailure.create({ type, message, nonRetryable: true });

@@ -1,4 +1,4 @@
-import { confidenceOf, leading } from '../src/domain/diagnosis/board.js';
+import { getConfidence, leading } from '../src/domain/diagnosis/board.js';
 import { causeName } from '../src/domain/diagnosis/cause.js';
 import { describeCurrentSymptom } from '../src/domain/render/symptom-lines.js';
 import { waitsFor } from '../src/domain/render/waits-for.js';
@@ -9,14 +9,14 @@ import type { TicketRow } from './contract.js';
 export function buildTicketRow(ticket: Ticket): TicketRow {
   const { id, phase, symptom, openedAt, pending } = ticket;
   return {
-    ...{ ticket: id, phase, symptom, openedAt, belief: beliefOf(ticket), waitsFor: waitsFor(ticket) },
+    ...{ ticket: id, phase, symptom, openedAt, belief: getLeadingCause(ticket), waitsFor: waitsFor(ticket) },
     current: describeCurrentSymptom(ticket),
     pending: pending && { expiresAt: pending.expiresAt },
   };
 }
 
 /** `process-dead/tikv-2 (0.95)` or null. */
-export function beliefOf({ board }: Pick<Ticket, 'board'>): TicketRow['belief'] {
+export function getLeadingCause({ board }: Pick<Ticket, 'board'>): TicketRow['belief'] {
   const first = leading(board);
-  return first ? { cause: causeName(first.cause), confidence: confidenceOf(first) } : null;
+  return first ? { cause: causeName(first.cause), confidence: getConfidence(first) } : null;
 }

@@ -38,7 +38,7 @@ export async function startAgentRun(deps: AgentRunDeps, asked: AgentRunRequest):
   const { name } = asked.agent;
   for (let number = await deps.nextNumber(name); ; number += 1) {
     const id = ticketId(name, number);
-    if (await isStarted(deps.client, inputOf(asked, { id, given, waits, at: instant(deps.now()) }))) return id;
+    if (await isStarted(deps.client, buildTicketInput(asked, { id, given, waits, at: instant(deps.now()) }))) return id;
   }
 }
 
@@ -57,7 +57,7 @@ interface Filed {
   readonly at: Instant;
 }
 
-function inputOf({ agent, title, askedBy, unrouted }: AgentRunRequest, { id, given, waits, at }: Filed): TicketInput {
+function buildTicketInput({ agent, title, askedBy, unrouted }: AgentRunRequest, { id, given, waits, at }: Filed): TicketInput {
   const told = { invariant: 'given', target: null, severity: 'medium', message: oneLine(title, 200) } as const;
   const violation = { ...told, fingerprint: fingerprint(agent.name, 'given', id), since: at, kept: given };
   return {

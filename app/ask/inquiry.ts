@@ -20,7 +20,7 @@ import type { EvidenceStore } from '../../src/evidence/store.js';
 import type { StateObservation } from '../../workflows/activity-contract.js';
 import { contentFiles } from '../config/content.js';
 import { loadMedic } from '../config/medic.js';
-import { identityOf } from '../instance/process/identity.js';
+import { getProcessIdentity } from '../instance/process/identity.js';
 import { runningSettings } from '../instance/running-settings.js';
 import { NAMESPACE } from '../instance/start-temporal.js';
 import { workerSettings } from '../instance/start-worker.js';
@@ -77,7 +77,7 @@ export interface Inquiry {
  */
 export async function withInquiry<T>(options: InquiryOptions, ask: (inquiry: Inquiry) => Promise<T>): Promise<T> {
   const { reasoner, budget } = options.thinking ?? BY_RULES;
-  const settings = await settingsOf(options);
+  const settings = await loadSettings(options);
   const stateDir = await ownStateDir(settings);
   try {
     const evidence = createOverlayStore({});
@@ -144,7 +144,7 @@ function createInquiry({ settings, ...deps }: Parts): Inquiry {
 /**
  * Returns the settings of the Medic running in this home directory. If none is running, derives them from medic.yaml.
  */
-async function settingsOf({ home, configFile }: InquiryOptions): Promise<WorkerSettings> {
+async function loadSettings({ home, configFile }: InquiryOptions): Promise<WorkerSettings> {
   const running = runningSettings(home);
   if (running) return running;
   const { subjects } = await loadMedic(configFile);
@@ -177,7 +177,7 @@ const COPY = 'medic-inquiry-';
 async function removeAbandoned(): Promise<void> {
   for (const name of await readdir(tmpdir())) {
     const pid = Number.parseInt(name.slice(COPY.length), 10);
-    if (name.startsWith(COPY) && pid > 0 && !identityOf(pid))
+    if (name.startsWith(COPY) && pid > 0 && !getProcessIdentity(pid))
       await rm(join(tmpdir(), name), { recursive: true, force: true }).catch(() => {});
   }
 }

@@ -1,7 +1,7 @@
 import type { Target } from '../../src/domain/ids.js';
 import { isLoopback } from '../../src/policy/inventory.js';
 import type { Subject } from '../../src/subject/protocol.js';
-import { wordsOf } from './supposed.js';
+import { splitWords } from './supposed.js';
 
 /** The nodes that a question proposes to take out of service. */
 export interface NamedNodes {
@@ -53,7 +53,7 @@ const toLowerCase = (names: readonly (string | undefined)[]): string[] =>
 
 /** A node's name wins over a host of the same name. `tikv 1` is read as `tikv-1`. */
 function matchNodes(text: string, all: readonly Node[]): Node[] {
-  const words = [...wordsOf(text), ...wordsOf(text.replace(/([a-z]) ?(\d+)\b/gi, '$1-$2'))];
+  const words = [...splitWords(text), ...splitWords(text.replace(/([a-z]) ?(\d+)\b/gi, '$1-$2'))];
   return words.flatMap((word) => {
     const byName = all.filter(({ names }) => names.includes(word));
     return byName.length > 0 ? byName : all.filter(({ hosts }) => hosts.includes(word));

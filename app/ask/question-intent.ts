@@ -1,4 +1,4 @@
-import { wordsOf } from './supposed.js';
+import { splitWords } from './supposed.js';
 
 /**
  * The intent of a question, inferred from its keywords.
@@ -38,6 +38,6 @@ const HEALTH = anyOf(
 export function classifyQuestion(text: string): Intent {
   if (DISRUPTION.test(text) && (ASKS_PERMISSION.test(text) || !ASKS_ABOUT_EVENT.test(text))) return 'disruption';
   if (ASKS_FOR_NUMBER.test(text)) return 'other';
-  const isBareName = wordsOf(text).length === 1 && /\d/.test(text);
+  const isBareName = splitWords(text).length === 1 && /\d/.test(text);
   return isBareName || HEALTH.test(text) ? 'health' : 'other';
 }

@@ -5,12 +5,12 @@ import type { Subject } from '../../src/subject/protocol.js';
 const WORD = /[\p{L}\p{N}][\p{L}\p{N}._:-]*/gu;
 
 /** Splits a user's sentence into lower-case words, without trailing punctuation. */
-export const wordsOf = (text: string): readonly string[] =>
+export const splitWords = (text: string): readonly string[] =>
   (text.toLowerCase().match(WORD) ?? []).map((word) => word.replace(/[.:]+$/, ''));
 
 /** Returns the member that a text names, as in `why is TiKV-2 slow?`, or `null` if it names none. */
 export function targetIn<P>(text: string, { quorum }: Pick<Subject<P>, 'quorum'>, picture: P): Target | null {
-  const words = new Set(wordsOf(text));
+  const words = new Set(splitWords(text));
   return quorum(picture).members.find(({ id }) => words.has(id.toLowerCase()))?.id ?? null;
 }
 
@@ -28,7 +28,7 @@ export function supposed<P>(
   { name, doubts }: Pick<Subject<P>, 'name' | 'doubts'>,
   { text, target, picture }: Supposing<P>,
 ): readonly Violation[] {
-  const words = wordsOf(text);
+  const words = splitWords(text);
   const possible = doubts?.(picture, target) ?? [];
   const meant = possible.find((doubt) => doubt.words?.some((word) => words.includes(word))) ?? possible[0];
   if (!meant) return [];

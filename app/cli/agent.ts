@@ -1,7 +1,7 @@
 import { join, resolve } from 'node:path';
 import type { Material } from '../../src/agents/material.js';
 import { readMaterial } from '../../src/agents/read-material.js';
-import { toolsOf } from '../../src/agents/tools.js';
+import { getAgentAnalyzer } from '../../src/agents/tools.js';
 import { agentNames, loadAgent } from '../../src/config/agent.js';
 import { type AgentReport, bounded, few, reportSections } from '../../src/domain/agents/agent-report.js';
 import { describeTrigger } from '../../src/domain/dispatch/route.js';
@@ -74,7 +74,7 @@ export async function runAgent(name: string, options: RunAgentOptions, screen: S
 }
 
 async function toolsNamed(name: string) {
-  const tools = toolsOf(name);
+  const tools = getAgentAnalyzer(name);
   if (tools) return tools;
   const all = await agentNames(agentsFolder());
   if (all.includes(name))
@@ -100,7 +100,7 @@ async function asTicket(
     },
   };
   const agent = await loadAgent(join(agentsFolder(), `${name}.md`));
-  const ticket = await startAgentRun(deps, { agent, material, title: titleOf(material), askedBy: by });
+  const ticket = await startAgentRun(deps, { agent, material, title: formatTitle(material), askedBy: by });
   // The ticket is escalated immediately if the agent's tools fail.
   const tellWait = (event: TimelineEvent) => {
     if (event.type === 'waited')
@@ -115,7 +115,7 @@ async function asTicket(
 const MAX_NAMES = 4;
 
 /** `3 files: a.xml, b.xml, c.xml` */
-export const titleOf = (material: readonly Material[]): string =>
+export const formatTitle = (material: readonly Material[]): string =>
   `${counted(material.length, 'file')}: ${few(
     material.map(({ name }) => name),
     MAX_NAMES,

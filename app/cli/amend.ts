@@ -10,7 +10,7 @@ import { inAWhile, type SpeakerOptions, sayAs } from './answer.js';
 import { terminalDialogue } from './dialogue.js';
 import { editText } from './editor.js';
 import { EXIT } from './exit-codes.js';
-import { decide, pendingOf, type Seen } from './messages.js';
+import { decide, getPendingProposal, type Seen } from './messages.js';
 import { throwRefusal } from './refusal.js';
 import type { Screen } from './screen.js';
 import { type LiveSession, withLiveSession } from './session.js';
@@ -36,7 +36,7 @@ type Pending = NonNullable<TicketStatus['pending']>;
 export const amend = (text: string, options: AmendOptions, screen: Screen): Promise<number> =>
   withLiveSession(options.home, async (session) => {
     const id = await session.book.resolve(text);
-    const pending = await pendingOf(session, id, options.seen);
+    const pending = await getPendingProposal(session, id, options.seen);
     const plan = await planFrom(pending, options, screen);
     if (!plan) {
       screen.err('the plan is as it was, so nothing was sent');

@@ -1,4 +1,4 @@
-import { confidenceOf, leading } from '../../src/domain/diagnosis/board.js';
+import { getConfidence, leading } from '../../src/domain/diagnosis/board.js';
 import { causeName } from '../../src/domain/diagnosis/cause.js';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import type { Hypothesis } from '../../src/domain/diagnosis/hypothesis.js';
@@ -53,10 +53,10 @@ const isUnderstood = ({ intent, reasoner }: Answer): boolean => intent !== 'othe
 /** Builds the opening sections. The reasoner's finding is shown as the answer only if the question asked for it. */
 function leadSections(answer: Answer): readonly Section[] {
   const { quorum, reasoner, broken } = answer;
-  if (!quorum && isUnderstood(answer)) return [['answer', wordsOf(answer)]];
+  if (!quorum && isUnderstood(answer)) return [['answer', describeFinding(answer)]];
   return [
     ['answer', quorum ? [describeDisruption(quorum), ...listCaveats(quorum)] : NOT_UNDERSTOOD],
-    reasoner === 'rules' ? ['diagnosis', broken.length > 0 ? wordsOf(answer) : []] : ['model', wordsOf(answer)],
+    reasoner === 'rules' ? ['diagnosis', broken.length > 0 ? describeFinding(answer) : []] : ['model', describeFinding(answer)],
   ];
 }
 
@@ -84,12 +84,12 @@ const newest = (queries: readonly Evidence[]): readonly Evidence[] => [
 const listed = (board: readonly Hypothesis[]): readonly string[] =>
   board.length > 0 ? [board.map(({ cause }) => causeName(cause)).join(', ')] : [];
 
-function wordsOf({ target, broken, brokenElsewhere, board, end, reasoner }: Answer): readonly string[] {
+function describeFinding({ target, broken, brokenElsewhere, board, end, reasoner }: Answer): readonly string[] {
   // The model is instructed to put its answer in the escalation text.
   if (end.kind === 'escalate' && reasoner !== 'rules') return end.why.split('\n');
   const first = leading(board);
   const known = first && first.status !== 'open' ? first : null;
-  const cause = known && `${causeName(known.cause)} (${confidenceOf(known).toFixed(2)}): ${known.because}`;
+  const cause = known && `${causeName(known.cause)} (${getConfidence(known).toFixed(2)}): ${known.because}`;
   if (end.kind === 'ask') return [end.question];
   if (cause) return [cause];
   const elsewhere = brokenElsewhere.length > 0 ? ', but the service has other problems' : '';

@@ -1,4 +1,4 @@
-import { subjectOf } from '../../src/domain/ids.js';
+import { getTicketSubject } from '../../src/domain/ids.js';
 import type { TicketRow } from '../../workflows/contract.js';
 import { withInquiry } from '../ask/inquiry.js';
 import { answerQuestion } from '../ask/question.js';
@@ -36,7 +36,7 @@ export async function ask(text: string, options: AskOptions, screen: Screen): Pr
     return withInquiry(place, async (inquiry) => {
       const subject = subjectMeant(inquiry, { subject: options.subject, text });
       const answer = await answerQuestion(inquiry, { subject, text, by: speaker(undefined) });
-      const tickets = await openTicketsOf(session, subject);
+      const tickets = await listOpenTickets(session, subject);
       if (json) printJson(screen, 'answer', { subject, ...answerJson(answer, { tickets }) });
       else for (const [name, lines] of answerSections(answer, { tickets, home })) printSection(screen, name, lines);
       return EXIT.ok;
@@ -45,7 +45,7 @@ export async function ask(text: string, options: AskOptions, screen: Screen): Pr
 }
 
 /** Returns `null` if the tickets cannot be listed, which is different from there being none. */
-async function openTicketsOf({ book, isSilent }: Session, subject: string): Promise<readonly TicketRow[] | null> {
+async function listOpenTickets({ book, isSilent }: Session, subject: string): Promise<readonly TicketRow[] | null> {
   const open = isSilent ? null : await book.listOpen().catch(() => null);
-  return open?.filter(({ ticket }) => subjectOf(ticket) === subject) ?? null;
+  return open?.filter(({ ticket }) => getTicketSubject(ticket) === subject) ?? null;
 }

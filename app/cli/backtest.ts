@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { loadAgent } from '../../src/config/agent.js';
 import { loadPolicy } from '../../src/config/policy.js';
-import { microsOf } from '../../src/domain/budget/money.js';
+import { usdToMicros } from '../../src/domain/budget/money.js';
 import type { BudgetPort } from '../../src/domain/budget/reservation.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
@@ -24,7 +24,7 @@ import { once } from './once.js';
 import { printJson, type Screen } from './screen.js';
 import { type Session, withSession } from './session.js';
 import { printTable } from './table.js';
-import { thinkingOf } from './thinking.js';
+import { createRerunReasoner } from './thinking.js';
 
 export interface BacktestOptions {
   readonly home: string;
@@ -151,7 +151,7 @@ function byPrompt({ home, prompt = '', ceiling }: BacktestOptions, session: Sess
   let refused = '';
   let capped: BudgetPort | undefined;
   const guard = (budget: BudgetPort) =>
-    (capped ??= capBudget(budget, { micros: microsOf(ceiling), onRefused: (reason) => (refused = reason) }));
+    (capped ??= capBudget(budget, { micros: usdToMicros(ceiling), onRefused: (reason) => (refused = reason) }));
   const otherwise = nobody(() => refused || 'no model could be asked');
   const files = once(() => contentWith(prompt));
   return async (one) => {
@@ -159,7 +159,7 @@ function byPrompt({ home, prompt = '', ceiling }: BacktestOptions, session: Sess
     const evidence = createOverlayStore({ below: one.evidence });
     const reasoner = { kind: 'claude' } as const;
     const paid = { guard, otherwise, files: await files() };
-    const thinking = await thinkingOf({ reasoner, home, recording: one.recording, session, evidence, ...paid });
+    const thinking = await createRerunReasoner({ reasoner, home, recording: one.recording, session, evidence, ...paid });
     const asked = process.env.ANTHROPIC_API_KEY ? thinking.reasoner : nobody(() => 'ANTHROPIC_API_KEY is not set');
     return backtestPrompt(one, { ...thinking, reasoner: asked, evidence });
   };

@@ -12,9 +12,9 @@ import { createFileStore } from '../../src/evidence/file-store.js';
 import { QUERIES, type TicketInput } from '../../workflows/contract.js';
 import { allSettled } from '../client/all-settled.js';
 import { continuedRun, earlierHistories, fetchHistoryText, parseHistory } from '../client/history.js';
-import { openRunOf } from '../client/open-run.js';
+import { findOpenRunId } from '../client/open-run.js';
 import { contentFiles } from '../config/content.js';
-import { decoded, scriptOf } from '../replay/whatif/script.js';
+import { decoded, parseRecordedRun } from '../replay/whatif/script.js';
 import { EXIT } from './exit-codes.js';
 import { describeRunningSource } from './record.js';
 import type { Screen } from './screen.js';
@@ -95,7 +95,7 @@ function earlierRuns({ archived, earlier = [] }: Bundle, source: string): Archiv
   return earlier.flatMap((history, index) => {
     const next = parseHistory(earlier[index + 1] ?? archived.history ?? '', source);
     const run = continuedRun(next);
-    const { input, startedAt } = scriptOf(next, source);
+    const { input, startedAt } = parseRecordedRun(next, source);
     const { carried } = decoded<TicketInput>(input[0]) ?? {};
     return run && carried
       ? [asArchived(resumeTicket(carried.ticket), { history, run, closedAt: instant(startedAt) })]
@@ -125,7 +125,7 @@ async function recordedIn(
   { book, client }: Session,
   id: TicketId,
 ): Promise<{ archived: ArchivedTicket; source: string }> {
-  const run = client && (await openRunOf(client, id));
+  const run = client && (await findOpenRunId(client, id));
   const archived = await book.archived(id);
   if (client && run) {
     const source = describeRunningSource(id, archived);

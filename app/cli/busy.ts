@@ -1,6 +1,6 @@
 import { MedicError } from '../../src/domain/errors.js';
 import type { ProfileName } from '../../src/domain/profile.js';
-import { describeSlowdown, isTooSlowFor, readScheduled, slowdownOf } from '../../src/host/slowdown.js';
+import { describeSlowdown, isTooSlowFor, readScheduled, computeSlowdown } from '../../src/host/slowdown.js';
 import { fetchWorkerHealth } from '../worker/ask-worker.js';
 import type { Say } from './demo-lines.js';
 
@@ -15,7 +15,7 @@ export interface WantedProfile {
  */
 export function timeTable(
   { profile, isUsualProfile = false }: WantedProfile,
-  slowdown = slowdownOf(readScheduled()),
+  slowdown = computeSlowdown(readScheduled()),
 ): { readonly profile: ProfileName; readonly why: string | null } {
   if (!isTooSlowFor(profile, slowdown)) return { profile, why: null };
   const words = describeSlowdown(slowdown);
@@ -33,7 +33,7 @@ export function timeTable(
 const TOO_LATE = new Set(['MEDIC_LAB_UNHEALTHY', 'MEDIC_PROCESS_NOT_READY']);
 
 /** Awaits `work`. If it fails with a readiness timeout and the machine is overloaded, adds that to the error. */
-export async function orTooBusy<T>(work: Promise<T>, slowdown = () => slowdownOf(readScheduled())): Promise<T> {
+export async function orTooBusy<T>(work: Promise<T>, slowdown = () => computeSlowdown(readScheduled())): Promise<T> {
   try {
     return await work;
   } catch (error) {

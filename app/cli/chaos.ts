@@ -1,16 +1,16 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { allFaults, faultOf } from '../../chaos/faults.js';
+import { allFaults, getInjectedFault } from '../../chaos/faults.js';
 import { openChaosJournal } from '../../chaos/journal.js';
 import type { LaunchedLab } from '../../chaos/lab.js';
 import type { LabSubjectType } from '../../chaos/lab-type.js';
 import { labTypeNamed } from '../../chaos/labs.js';
-import { type MatrixRow, missingOf, hasRowPassed, runMatrix } from '../../chaos/matrix.js';
+import { type MatrixRow, listFailedChecks, hasRowPassed, runMatrix } from '../../chaos/matrix.js';
 import type { TargetSelector } from '../../chaos/protocol.js';
 import { healInjection, injectFault } from '../../chaos/run.js';
 import { EXIT } from './exit-codes.js';
-import { labDirOf, machinesDir } from './lab-dir.js';
-import { machinesOf, startMachines } from './lab-machines.js';
+import { resolveLabDir, machinesDir } from './lab-dir.js';
+import { loadMachinesType, startMachines } from './lab-machines.js';
 import { printJson, type Screen } from './screen.js';
 import { printTable } from './table.js';
 
@@ -20,12 +20,12 @@ interface ChaosOptions {
 }
 
 /** Opens the chaos journal. It is stored outside the lab directory, where the operator under test does not read. */
-const journalOf = (home: string) => openChaosJournal(join(home, 'chaos'));
+const openHomeJournal = (home: string) => openChaosJournal(join(home, 'chaos'));
 
 /** Implements `medic chaos list`. Lists the available faults and the recorded injections. */
 export async function listFaults({ home, json }: ChaosOptions, screen: Screen): Promise<number> {
   const faults = (await allFaults()).map(({ name, describe, targets }) => ({ name, targets, describe }));
-  const injections = journalOf(home).list();
+  const injections = openHomeJournal(home).list();
   if (json) {
     printJson(screen, 'chaos', { faults, injections });
     return EXIT.ok;
@@ -51,9 +51,9 @@ export async function inject(
 ): Promise<number> {
   const { injection, confirmation } = await injectFault({
     fault,
-    labDir: (options.machines ? machinesDir : labDirOf)(options.home),
+    labDir: (options.machines ? machinesDir : resolveLabDir)(options.home),
     target: toTargetSelector(options),
-    journal: journalOf(options.home),
+    journal: openHomeJournal(options.home),
   });
   if (options.json) printJson(screen, 'injection', { injection, confirmation });
   else screen.out(`${injection.id} ${injection.target}: ${confirmation.seen}`);
@@ -99,7 +99,7 @@ export async function matrix(
     else
       printTable(screen, {
         heads: ['FAULT', 'TARGET', 'HOLDS', 'SECONDS', 'NOTE'],
-        rows: rows.map((row) => [row.fault, row.target, formatMatrixResult(row), row.seconds.toFixed(1), noteOf(row)]),
+        rows: rows.map((row) => [row.fault, row.target, formatMatrixResult(row), row.seconds.toFixed(1), formatNote(row)]),
       });
     return rows.every(hasRowPassed) ? EXIT.ok : EXIT.findings;
   } finally {
@@ -108,7 +108,7 @@ export async function matrix(
 }
 
 async function launchMachines(type: LabSubjectType, home: string, { err: tell }: Screen): Promise<LaunchedLab> {
-  const { end } = await machinesOf(type);
+  const { end } = await loadMachinesType(type);
   const { lab } = await startMachines(type, { home, stores: STORES, profile: 'fast' }, { leash: 'pipe', tell });
   return { ready: Promise.resolve(lab), stop: () => end(lab.dir).then(() => undefined) };
 }
@@ -118,10 +118,10 @@ const STORES = 4;
 /** Returns `yes`, or lists the failed checks, such as `no: effect, gone`. */
 function formatMatrixResult(row: MatrixRow): string {
   if (row.skipped !== null) return '-';
-  return hasRowPassed(row) ? 'yes' : `no: ${missingOf(row).join(', ')}`;
+  return hasRowPassed(row) ? 'yes' : `no: ${listFailedChecks(row).join(', ')}`;
 }
 
-const noteOf = ({ skipped, note }: MatrixRow): string => (skipped === null ? note : `skipped: ${skipped}`);
+const formatNote = ({ skipped, note }: MatrixRow): string => (skipped === null ? note : `skipped: ${skipped}`);
 
 /**
  * Implements `medic chaos confirm|truth|heal ID`. `truth` exits with 3 if the fault is present or its state is unknown.
@@ -132,9 +132,9 @@ export async function runInjectionCommand(
   { home, json }: ChaosOptions,
   screen: Screen,
 ): Promise<number> {
-  const journal = journalOf(home);
+  const journal = openHomeJournal(home);
   const { injection } = journal.get(id);
-  const fault = await faultOf(injection);
+  const fault = await getInjectedFault(injection);
   const say = (value: unknown, line: string) => (json ? printJson(screen, verb, value) : screen.out(line));
   switch (verb) {
     case 'confirm': {

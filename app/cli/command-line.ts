@@ -1,8 +1,8 @@
 import { type Command, CommanderError } from '@commander-js/extra-typings';
 import { errorLine, MedicError } from '../../src/domain/errors.js';
-import { EXIT, exitCodeOf } from './exit-codes.js';
+import { EXIT, getExitCode } from './exit-codes.js';
 import { nextStep } from './next-step.js';
-import { createProgram, pathOf } from './program.js';
+import { createProgram, getCommandPath } from './program.js';
 import type { Screen } from './screen.js';
 import { asSilence } from './silence.js';
 import { findSubcommand } from './verb-named.js';
@@ -43,7 +43,7 @@ async function reportFailure(
     return EXIT.failure;
   }
   printError(screen, new MedicError(known.code, known.message, nextStep(known.next, { program, verb })));
-  return exitCodeOf(known.code);
+  return getExitCode(known.code);
 }
 
 /**
@@ -60,7 +60,7 @@ function printError(screen: Screen, error: MedicError): void {
 async function asMedicError(error: unknown, verb: Command): Promise<MedicError | null> {
   if (error instanceof MedicError) return error;
   if (error instanceof CommanderError)
-    return new MedicError('MEDIC_USAGE', formatUsageError(error), `See \`${pathOf(verb)} --help\`.`);
+    return new MedicError('MEDIC_USAGE', formatUsageError(error), `See \`${getCommandPath(verb)} --help\`.`);
   return asSilence(error);
 }
 

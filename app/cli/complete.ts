@@ -23,7 +23,7 @@ export async function complete(words: readonly string[], program: Command, scree
   const { verb, rest } = findSubcommand(program, before);
   const wanted = wantedBy(verb, rest);
   const offers =
-    wanted === null && typed.startsWith('-') ? optionsOf(verb) : await offersFor(verb, { wanted, rest, before });
+    wanted === null && typed.startsWith('-') ? listOptions(verb) : await offersFor(verb, { wanted, rest, before });
   const fitting = offers.filter(({ value }) => value.startsWith(typed));
   for (const { value, what = '' } of fitting) screen.out(`${option ? `${option}=` : ''}${value}\t${what}`);
   const asked = wanted ?? argumentAfter(verb, rest);
@@ -53,7 +53,7 @@ function argumentAfter(verb: Command, rest: readonly string[]): Wanted | null {
   return argument ? { name: argument.name(), choices: argument.argChoices } : null;
 }
 
-const optionsOf = (verb: Command): Offer[] =>
+const listOptions = (verb: Command): Offer[] =>
   verb
     .createHelp()
     .visibleOptions(verb)
@@ -67,15 +67,15 @@ interface Place {
 
 async function offersFor(verb: Command, { wanted, rest, before }: Place): Promise<Offer[]> {
   const asked = wanted ?? argumentAfter(verb, rest);
-  if (asked) return (await valuesOf(asked, before)).map((value) => ({ value }));
+  if (asked) return (await listValues(asked, before)).map((value) => ({ value }));
   if (rest.length > 0) return [];
   const below = verb.createHelp().visibleCommands(verb);
   return below.map((each) => ({ value: each.name(), what: each.description() }));
 }
 
-async function valuesOf({ name, choices }: Wanted, before: readonly string[]): Promise<readonly string[]> {
+async function listValues({ name, choices }: Wanted, before: readonly string[]): Promise<readonly string[]> {
   if (choices) return choices;
-  if (name.startsWith('ticket')) return ticketsOf(homeIn(before));
+  if (name.startsWith('ticket')) return listTicketIds(homeIn(before));
   return name === 'fault' ? (await allFaults()).map((fault) => fault.name) : [];
 }
 
@@ -91,7 +91,7 @@ const SHOWN_TICKETS = 50;
 const TEMPORAL_WITHIN_MS = 2_000;
 
 /** Returns the IDs of the open tickets and the most recently archived ones. */
-async function ticketsOf(home: string): Promise<string[]> {
+async function listTicketIds(home: string): Promise<string[]> {
   const [open, archived] = await Promise.all([
     inTime(() => openTickets(home), TEMPORAL_WITHIN_MS).catch(() => null),
     createArchive({ home }).ids(),

@@ -38,7 +38,7 @@ export function printCard(view: CardView, screen: Screen): void {
   printLine(screen, cardTitle(pending.proposal), screen.paint.bold);
   const sections = [first, ...changed(pending.changes), ...why, ...planSections(pending)];
   for (const [name, lines] of sections) printSection(screen, name, lines);
-  printSection(screen, 'no answer', [ifNobodyAnswers(aheadOf(status), now)]);
+  printSection(screen, 'no answer', [ifNobodyAnswers(listScheduledEvents(status), now)]);
 }
 
 function times({ status: { openedAt, pending }, now }: CardView): string {
@@ -50,7 +50,7 @@ const changed = (changes: readonly string[] = []): readonly Section[] =>
   changes.length > 0 ? [['changed', ['since it was last seen:', ...changes.map((line) => `- ${line}`)]]] : [];
 
 /** Returns the scheduled events. While the approval request is still being sent, only its expiry is known. */
-function aheadOf({ ahead = [], pending: { expiresAt } }: CardView['status']): readonly Moment[] {
+function listScheduledEvents({ ahead = [], pending: { expiresAt } }: CardView['status']): readonly Moment[] {
   return ahead.length > 0 || !expiresAt ? ahead : [{ what: 'expire', at: expiresAt }];
 }
 

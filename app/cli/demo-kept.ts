@@ -6,7 +6,7 @@ import { createArchive } from '../../src/evidence/archive.js';
 import { QUERIES } from '../../workflows/contract.js';
 import { readDispatchers } from '../client/desk-states.js';
 import { fetchHistoryText } from '../client/history.js';
-import { openRunOf } from '../client/open-run.js';
+import { findOpenRunId } from '../client/open-run.js';
 import type { Running } from '../instance/bring-up.js';
 
 /**
@@ -19,7 +19,7 @@ export async function keepOpenTickets({ client, home }: Pick<Running, 'client' |
 }
 
 async function keepTicket(id: TicketId, { client, home }: { readonly client: Client; readonly home: string }) {
-  const run = await openRunOf(client, id);
+  const run = await findOpenRunId(client, id);
   if (run === null) return;
   const workflow = ticketWorkflowId(id);
   const ticket = await client.workflow.getHandle(workflow, run).query<Ticket>(QUERIES.ticket);

@@ -9,7 +9,7 @@ import type { WorkerSettings } from '../worker/settings.js';
 import { describeChildEvent } from './child-events.js';
 import type { Say } from './demo-lines.js';
 import { machinesDir } from './lab-dir.js';
-import { type MachinesCliOptions, machinesOf, startMachines } from './lab-machines.js';
+import { type MachinesCliOptions, loadMachinesType, startMachines } from './lab-machines.js';
 
 /** The parts of a running Medic that a demo needs, for any kind of lab. */
 export type RunningDemo = Pick<Running, 'home' | 'client' | 'labDir' | 'uiUrl' | 'metricsUrl' | 'stop'>;
@@ -27,7 +27,7 @@ export interface DemoOnMachines extends MachinesCliOptions {
 export async function demoOnMachines(type: LabSubjectType, options: DemoOnMachines, say: Say): Promise<RunningDemo> {
   const began = performance.now();
   const labDir = machinesDir(options.home);
-  const { end } = await machinesOf(type);
+  const { end } = await loadMachinesType(type);
   try {
     const { missing, profile, programs, configFile } = await startMachines(type, options, {
       leash: 'pipe',

@@ -59,14 +59,14 @@ export function summarise(facts: DemoFacts): DemoSummary {
     fault,
     ticket,
     phase,
-    end: endOf(facts),
-    right: isRight(endOf(facts), facts),
+    end: classifyOutcome(facts),
+    right: isRight(classifyOutcome(facts), facts),
     proof: status.proof?.result ?? 'unknown',
     causeGone: status.proof?.causeGone ?? 'unknown',
     faultTruth,
     detectMs: since(events.find((event) => event.type === 'filed')),
     repairMs:
-      endOf(facts) === 'repaired'
+      classifyOutcome(facts) === 'repaired'
         ? since(events.findLast((event) => event.type === 'acted' && event.outcome === 'ok'))
         : null,
     provenMs: since(events.findLast((event) => event.type === 'proof' && event.result === 'healthy')),
@@ -89,7 +89,7 @@ export const summariseQuiet = ({ fault, rightEnd, faultTruth, profile }: DemoFau
 /** Checks whether the demo had the expected outcome. */
 export const isWin = ({ right }: DemoSummary): boolean => right;
 
-function endOf({ phase, status, faultTruth }: DemoFacts): DemoEndKind {
+function classifyOutcome({ phase, status, faultTruth }: DemoFacts): DemoEndKind {
   const isGone = faultTruth === 'gone';
   if (phase === 'escalated') return 'escalated';
   if (phase === 'resolved' && status.proof?.result === 'healthy' && isGone) return 'repaired';

@@ -1,6 +1,6 @@
 import type { Client } from '@temporalio/client';
 import type { DispatcherState } from '../../src/domain/dispatch/desk.js';
-import { parseTicketId, subjectOf, type TicketId, ticketId } from '../../src/domain/ids.js';
+import { parseTicketId, getTicketSubject, type TicketId, ticketId } from '../../src/domain/ids.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
 import { getDispatcherId, QUERIES } from '../../workflows/contract.js';
 import type { TicketRepository } from '../client/ticket-book.js';
@@ -52,7 +52,7 @@ const waitsForSomebody = (phase: Phase, { isTty }: Screen): boolean =>
   phase === 'escalated' || (phase === 'awaiting-approval' && !isTty);
 
 async function nextTicket(client: Client, after: TicketId): Promise<TicketId | null> {
-  const { nextNumber } = await client.workflow.getHandle(getDispatcherId(subjectOf(after))).query<DispatcherState>(QUERIES.desk);
+  const { nextNumber } = await client.workflow.getHandle(getDispatcherId(getTicketSubject(after))).query<DispatcherState>(QUERIES.desk);
   const number = (parseTicketId(after)?.number ?? nextNumber) + 1;
-  return number < nextNumber ? ticketId(subjectOf(after), number) : null;
+  return number < nextNumber ? ticketId(getTicketSubject(after), number) : null;
 }

@@ -1,4 +1,4 @@
-import { maintenanceOf } from '../../src/domain/dispatch/desk.js';
+import { getMaintenanceState } from '../../src/domain/dispatch/desk.js';
 import type { NamedDispatcher } from '../client/desk-states.js';
 import { typedCommand } from './typed-command.js';
 
@@ -9,7 +9,7 @@ import { typedCommand } from './typed-command.js';
 export function listDispatcherNotices(desks: readonly NamedDispatcher[], home: string): string[] {
   return desks.flatMap(({ subject, desk }) => [
     ...(desk.frozen ? [`${subject} is frozen by ${desk.frozen.by}: ${desk.frozen.reason}`] : []),
-    ...maintenanceOf(desk).open.map(
+    ...getMaintenanceState(desk).open.map(
       (window) =>
         `${subject} maintenance ${window.id} of ${window.target ?? 'all'} until ${window.until}: ${window.recorded.length} recorded, not filed (${typedCommand('maintenance list', home)})`,
     ),

@@ -6,7 +6,7 @@ import { loadBudget } from '../../src/config/budget.js';
 import type { KnownNames } from '../../src/config/check-names.js';
 import { loadPolicy } from '../../src/config/policy.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { check, type Finding, fix, ok, unreachable, wordsOf } from '../../src/domain/finding.js';
+import { check, type Finding, fix, ok, unreachable, formatFindingError } from '../../src/domain/finding.js';
 import { connectClient } from '../client/connection.js';
 import { contentFiles } from '../config/content.js';
 import { knownNames } from '../config/known-names.js';
@@ -121,7 +121,7 @@ async function readMedic(
     };
   } catch (error) {
     if (!(error instanceof MedicError)) throw error;
-    return { config: given(await loadMedic(null)), findings: [fix('medic.yaml', wordsOf(error))] };
+    return { config: given(await loadMedic(null)), findings: [fix('medic.yaml', formatFindingError(error))] };
   }
 }
 
@@ -141,7 +141,7 @@ async function readFile<T extends Read>(
     const file = await read();
     return [ok(name, tell(file)), ...warned(name, file)];
   } catch (error) {
-    return [fix(name, wordsOf(error))];
+    return [fix(name, formatFindingError(error))];
   }
 }
 
@@ -227,7 +227,7 @@ async function temporalFindings(instance: Place): Promise<Finding[]> {
   try {
     return [reached, ...(await workflowFindings(client, instance.taskQueuePrefix))];
   } catch (error) {
-    return [reached, { check: 'workflows', state: 'unreachable', seen: wordsOf(error) }];
+    return [reached, { check: 'workflows', state: 'unreachable', seen: formatFindingError(error) }];
   } finally {
     await connection.close();
   }

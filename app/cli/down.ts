@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { MedicError } from '../../src/domain/errors.js';
 import { isAlive } from '../instance/process/identity.js';
-import { holderOf, readInstance } from '../instance/process/instance.js';
+import { getHomeLockHolder, readInstance } from '../instance/process/instance.js';
 import { EXIT } from './exit-codes.js';
 import type { Screen } from './screen.js';
 
@@ -11,13 +11,13 @@ const POLL_MS = 100;
 
 /** Implements `medic down`. Stops the instance in a home directory as Ctrl-C would, and waits for it to exit. */
 export async function down({ home }: { readonly home: string }, screen: Screen): Promise<number> {
-  const holder = holderOf(home);
+  const holder = getHomeLockHolder(home);
   if (!holder) {
     screen.out(`nothing was running on ${home}`);
     return EXIT.ok;
   }
   const who = `the Medic on ${home} (pid ${holder.pid}, since ${holder.since})`;
-  const parts = partsOf(home);
+  const parts = listProcessNames(home);
   sendSigterm(holder.pid, who);
   for (const began = performance.now(); isAlive(holder); await pause(POLL_MS))
     if (performance.now() - began > ENDED_WITHIN_MS)
@@ -31,7 +31,7 @@ export async function down({ home }: { readonly home: string }, screen: Screen):
 }
 
 /** Returns the names of the instance's processes, or an empty list if it is still starting. */
-function partsOf(home: string): string[] {
+function listProcessNames(home: string): string[] {
   try {
     return Object.keys(readInstance({ home }).processes);
   } catch (error) {

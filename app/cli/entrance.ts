@@ -25,7 +25,7 @@ export interface Entered {
  * Returns the connection options that a command accepts. `init` accepts all of them, and `observe` and `doctor` a
  * subset.
  */
-export const entrancesOf = (verb: 'observe' | 'init' | 'doctor') =>
+export const listDiscoveryOptions = (verb: 'observe' | 'init' | 'doctor') =>
   SUBJECT_TYPES.flatMap((type) =>
     (type.entrances ?? [])
       .filter(({ of }) => verb === 'init' || of !== 'init')
@@ -35,10 +35,10 @@ export const entrancesOf = (verb: 'observe' | 'init' | 'doctor') =>
 /**
  * Returns the connection option that was given, or `null` if there is none. Throws `MEDIC_USAGE` if there are several.
  */
-export function enteredBy(verb: Parameters<typeof entrancesOf>[0], options: EntranceOptions): Entered | null {
-  const all = entrancesOf(verb);
-  const [given, another] = all.filter(({ flag }) => options[optionOf(flag)] !== undefined);
-  if (another) throw oneOf(verb);
+export function enteredBy(verb: Parameters<typeof listDiscoveryOptions>[0], options: EntranceOptions): Entered | null {
+  const all = listDiscoveryOptions(verb);
+  const [given, another] = all.filter(({ flag }) => options[flagToPropertyName(flag)] !== undefined);
+  if (another) throw discoveryUsageError(verb);
   if (!given) return null;
   const files = Object.entries({ ca: options.ca, cert: options.cert, key: options.key }).flatMap(([part, path]) =>
     path === undefined ? [] : [[part, resolve(path)]],
@@ -48,7 +48,7 @@ export function enteredBy(verb: Parameters<typeof entrancesOf>[0], options: Entr
     type: given.type,
     flags: {
       entrance: given.flag,
-      value: String(options[optionOf(given.flag)]),
+      value: String(options[flagToPropertyName(given.flag)]),
       ...Object.fromEntries(files),
       ...(serverName ? { serverName } : {}),
     },
@@ -56,14 +56,14 @@ export function enteredBy(verb: Parameters<typeof entrancesOf>[0], options: Entr
 }
 
 /** Like {@link enteredBy}, for a command that requires a connection option. */
-export function needEntrance(verb: Parameters<typeof entrancesOf>[0], options: EntranceOptions): Entered {
+export function needEntrance(verb: Parameters<typeof listDiscoveryOptions>[0], options: EntranceOptions): Entered {
   const entered = enteredBy(verb, options);
-  if (!entered) throw oneOf(verb);
+  if (!entered) throw discoveryUsageError(verb);
   return entered;
 }
 
-function oneOf(verb: Parameters<typeof entrancesOf>[0]): MedicError {
-  const flags = entrancesOf(verb).map(({ flag }) => `--${flag}`);
+function discoveryUsageError(verb: Parameters<typeof listDiscoveryOptions>[0]): MedicError {
+  const flags = listDiscoveryOptions(verb).map(({ flag }) => `--${flag}`);
   return new MedicError(
     'MEDIC_USAGE',
     `need ${flags.length > 1 ? 'one of ' : ''}${flags.join(', ')}`,
@@ -72,7 +72,7 @@ function oneOf(verb: Parameters<typeof entrancesOf>[0]): MedicError {
 }
 
 /** Converts a flag to Commander's property name, such as `tiupCluster`. */
-const optionOf = (flag: string): string => flag.replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
+const flagToPropertyName = (flag: string): string => flag.replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
 
 /**
  * Builds the subject that a connection option describes, validated as if it were in medic.yaml. Throws `MEDIC_USAGE`.
@@ -80,9 +80,9 @@ const optionOf = (flag: string): string => flag.replaceAll(/-(\w)/g, (_, letter:
 export async function enteredSubject(
   name: string,
   { type, flags }: Entered,
-  verb: Parameters<typeof entrancesOf>[0],
+  verb: Parameters<typeof listDiscoveryOptions>[0],
 ): Promise<FleetSubject> {
-  const own = (await onboardingOf(type.name)).fromCommandLine(flags, process.env);
+  const own = (await loadOnboarding(type.name)).fromCommandLine(flags, process.env);
   const described = { name, type: type.name, environment: 'observed', autonomy: 'observe', ...own };
   const { parseSubject } = await import('../config/subject.js');
   const parsed = parseSubject(described);
@@ -94,7 +94,7 @@ export async function enteredSubject(
  * Returns the onboarding support of a subject type. Every type that can appear in medic.yaml or on the command line has
  * it.
  */
-export async function onboardingOf(type: string): Promise<Onboarding<SubjectSettings>> {
+export async function loadOnboarding(type: string): Promise<Onboarding<SubjectSettings>> {
   const onboarding = await typeNamed(type).onboarding?.();
   if (!onboarding) throw new Error(`${type} cannot be met`);
   return onboarding;

@@ -11,7 +11,7 @@ import { type KnownFaults, parseCampaign } from '../eval/campaign-file.js';
 import { type CampaignFiles, createCampaign, openCampaign } from '../eval/files.js';
 import { type Campaign, describeClusterSpec } from '../eval/scoring/campaign.js';
 import { configFile } from './config-file.js';
-import { meetDeps, onboardingOf } from './entrance.js';
+import { meetDeps, loadOnboarding } from './entrance.js';
 import { checkReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
 import { VERSION } from './version.js';
@@ -100,7 +100,7 @@ async function observeClusterSpec(
     const what = found ? `has several that could be meant: ${there}` : `has no ${missing}; there are ${there}`;
     throw new MedicError('MEDIC_USAGE', `${like} ${what}`, 'Name one by `--subject NAME`.');
   }
-  const likeness = (await onboardingOf(type)).likeness;
+  const likeness = (await loadOnboarding(type)).likeness;
   if (!likeness) throw new MedicError('MEDIC_USAGE', `there is no lab that could be like a ${type}`);
   return { name: found.name, ...(await likeness(found, meetDeps())) };
 }

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readExported } from '../eval/exported.js';
 import { type CampaignFiles, campaignNames, createCampaign, evalHome, openCampaign } from '../eval/files.js';
-import { csvOf, reportOf, scoresIn } from '../eval/report.js';
+import { renderTrialsCsv, renderCampaignReport, scoresIn } from '../eval/report.js';
 import { compareScores } from '../eval/scoring/compare.js';
 import type { Score } from '../eval/scoring/scores.js';
 import type { Interval } from '../eval/scoring/wilson.js';
@@ -91,13 +91,13 @@ const formatInterval = ({ low, high }: Interval): string => `${Math.round(100 * 
 export async function writeReport(files: CampaignFiles, home: string, out?: string): Promise<string> {
   const stem = join(evalHome(home), files.campaign.name, 'report');
   const file = out ?? `${stem}.html`;
-  writeFileSync(file, await reportOf(files));
-  writeFileSync(`${stem}.json`, `${exportOf(files)}\n`);
-  writeFileSync(`${stem}.csv`, csvOf(files.records()));
+  writeFileSync(file, await renderCampaignReport(files));
+  writeFileSync(`${stem}.json`, `${serialiseCampaign(files)}\n`);
+  writeFileSync(`${stem}.csv`, renderTrialsCsv(files.records()));
   return file;
 }
 
-const exportOf = (files: CampaignFiles): string =>
+const serialiseCampaign = (files: CampaignFiles): string =>
   jsonText('evaluation', {
     ...{ campaign: files.campaign, conditions: files.conditions, prompts: files.prompts() },
     ...{ scores: scoresIn(files), trials: files.records() },
@@ -120,8 +120,8 @@ export async function exportEval(
   screen: Screen,
 ): Promise<number> {
   const files = openCampaign(home, name);
-  if (csv) screen.part(csvOf(files.records()));
-  else screen.out(exportOf(files));
+  if (csv) screen.part(renderTrialsCsv(files.records()));
+  else screen.out(serialiseCampaign(files));
   return EXIT.ok;
 }
 

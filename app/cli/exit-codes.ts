@@ -34,5 +34,5 @@ const BY_CODE: Partial<Record<ErrorCode, number>> = {
 };
 
 /** Returns the exit code for a user-facing error. */
-export const exitCodeOf = (code: ErrorCode): number =>
+export const getExitCode = (code: ErrorCode): number =>
   BY_CODE[code] ?? (code.startsWith('MEDIC_POLICY_') ? EXIT.denied : EXIT.failure);

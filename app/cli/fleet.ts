@@ -2,7 +2,7 @@ import type { ProfileName } from '../../src/domain/profile.js';
 import { seconds } from '../../src/domain/render/story.js';
 import { inTurns } from '../../src/util/in-turns.js';
 import { allSettled } from '../client/all-settled.js';
-import { temporalOf } from '../client/temporal-env.js';
+import { readTemporalEndpoint } from '../client/temporal-env.js';
 import type { FleetSubject } from '../config/subject.js';
 import { bringUpFleet, type FleetOptions, type RunningFleet } from '../instance/bring-up-fleet.js';
 import type { WorkerSettings } from '../worker/settings.js';
@@ -10,7 +10,7 @@ import { warnWhenBusy } from './busy.js';
 import { describeChildEvent } from './child-events.js';
 import { sayHeading, sayOn } from './demo-lines.js';
 import { endOnSignals } from './end-on-signals.js';
-import { meetDeps, onboardingOf } from './entrance.js';
+import { meetDeps, loadOnboarding } from './entrance.js';
 import { describeReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
 import { typedCommand } from './typed-command.js';
@@ -46,7 +46,7 @@ export async function careFor(
     configFile,
     intake,
     subjects,
-    temporal: temporalOf(process.env),
+    temporal: readTemporalEndpoint(process.env),
     ports: { temporal: options.temporalPort, ui: options.uiPort, metrics: options.metricsPort },
     report: (event) => say('process', describeChildEvent(event)),
   });
@@ -62,7 +62,7 @@ export async function careFor(
  * Medic is for.
  */
 async function describeCluster(subject: FleetSubject): Promise<string> {
-  const met = await (await onboardingOf(subject.type)).meet(subject, meetDeps());
+  const met = await (await loadOnboarding(subject.type)).meet(subject, meetDeps());
   const how = `autonomy ${subject.autonomy}${subject.autonomy === 'observe' ? ': proposals only, nothing runs' : ''}`;
   return `${met.known ? met.value : `cannot be read yet (${met.reason})`} · ${how}`;
 }

@@ -31,7 +31,7 @@ export async function newIdentity(
   const path = identityPath(options.file);
   const identity = await createIdentity({ path, name });
   await printIdentity(identity, { path, ...options }, screen);
-  const repository = repositoryOf(path);
+  const repository = findGitRoot(path);
   if (repository) screen.err(`It lies in the repository ${repository}: never commit it.`);
   return EXIT.ok;
 }
@@ -75,10 +75,10 @@ const rolesIn = (file: string | null): Promise<string[]> =>
     () => [],
   );
 
-function repositoryOf(path: string): string | null {
+function findGitRoot(path: string): string | null {
   const folder = dirname(path);
   if (existsSync(join(folder, '.git'))) return folder;
-  return folder === path ? null : repositoryOf(folder);
+  return folder === path ? null : findGitRoot(folder);
 }
 
 /** Returns the identity to sign with, or `null` if none was specified and there is no key in the default location. */

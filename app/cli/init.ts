@@ -11,10 +11,10 @@ import {
   type Entered,
   type EntranceOptions,
   enteredSubject,
-  entrancesOf,
+  listDiscoveryOptions,
   meetDeps,
   needEntrance,
-  onboardingOf,
+  loadOnboarding,
 } from './entrance.js';
 import { EXIT } from './exit-codes.js';
 import type { Screen } from './screen.js';
@@ -35,7 +35,7 @@ export interface InitOptions {
  */
 export async function init(options: InitOptions & EntranceOptions, screen: Screen): Promise<number> {
   const entered = needEntrance('init', options);
-  const sketch = await sketchOf(entered);
+  const sketch = await buildConfigDraft(entered);
   const name = options.subject ?? shortName(sketch.name ?? entered.type.name, 'c');
   if (!NAME.test(name))
     throw new MedicError('MEDIC_USAGE', `--subject must be a short name like \`prod-east\`, not \`${name}\``);
@@ -50,12 +50,12 @@ export async function init(options: InitOptions & EntranceOptions, screen: Scree
   return EXIT.ok;
 }
 
-async function sketchOf(entered: Entered): Promise<Sketch> {
+async function buildConfigDraft(entered: Entered): Promise<Sketch> {
   const { type, flags } = entered;
   // Validate options that `observe` also accepts as a subject, so that errors use the medic.yaml wording.
-  const isObservable = entrancesOf('observe').some(({ flag }) => flag === flags.entrance);
+  const isObservable = listDiscoveryOptions('observe').some(({ flag }) => flag === flags.entrance);
   if (isObservable) await enteredSubject(type.name, entered, 'init');
-  return (await onboardingOf(type.name)).sketch(flags, meetDeps());
+  return (await loadOnboarding(type.name)).sketch(flags, meetDeps());
 }
 
 async function writeNew(path: string, text: string): Promise<void> {

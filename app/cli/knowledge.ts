@@ -6,11 +6,11 @@ import { MedicError } from '../../src/domain/errors.js';
 import { instant, parseTicketId, type TicketId } from '../../src/domain/ids.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { factText, type KnowledgeDocument, readDocument } from '../../src/knowledge/document.js';
-import { textOf } from '../../src/knowledge/folder.js';
+import { readFileStart } from '../../src/knowledge/folder.js';
 import { forget } from '../../src/knowledge/forgotten.js';
 import { createKnowledge, type KnowledgeBase } from '../../src/knowledge/knowledge.js';
 import { formatAge } from '../../src/knowledge/recall.js';
-import { reviewOf } from '../../src/knowledge/review.js';
+import { reviewDocument } from '../../src/knowledge/review.js';
 import { writeForPeople } from '../../src/knowledge/write-for-people.js';
 import { loadMedic } from '../config/medic.js';
 import { configFile } from './config-file.js';
@@ -92,11 +92,11 @@ async function copyInto({ folder }: OpenKnowledge, path: string) {
       `${file} is there already`,
       'Edit that one, or give yours another name.',
     );
-  const text = await textOf(path).catch((failure: Error) => {
+  const text = await readFileStart(path).catch((failure: Error) => {
     throw new MedicError('MEDIC_CONFIG_UNREADABLE', `${path}  ${failure.message}`);
   });
   await writeForPeople(file, text);
-  return { file, note: 'it is found from now on', findings: reviewOf(readDocument(basename(path), text)) };
+  return { file, note: 'it is found from now on', findings: reviewDocument(readDocument(basename(path), text)) };
 }
 
 /** Implements `medic knowledge check [NAME]`. Exits with 3 if anything needs fixing. */
@@ -110,7 +110,7 @@ export async function checkKnowledge(
   const chosen = name === undefined ? documents : [documentNamed(documents, name)];
   const findings = [
     ...(name === undefined ? complaints.map((seen) => ({ check: '-', state: 'fix' as const, seen })) : []),
-    ...chosen.flatMap(reviewOf),
+    ...chosen.flatMap(reviewDocument),
   ];
   if (options.json) printJson(screen, 'knowledge-check', findings);
   else

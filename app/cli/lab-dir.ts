@@ -5,7 +5,7 @@ import { readInstance } from '../instance/process/instance.js';
 /**
  * Returns the lab directory of the running instance, or else the one that `medic lab up` creates in the home directory.
  */
-export function labDirOf(home: string): string {
+export function resolveLabDir(home: string): string {
   try {
     return readInstance({ home }).labDir ?? standaloneLabDir(home);
   } catch (error) {

@@ -14,7 +14,7 @@ export interface MachinesCliOptions extends Pick<MachinesOptions, 'stores' | 'sh
 }
 
 /** @throws MedicError `MEDIC_USAGE` if the service type has no machine-based lab. */
-export async function machinesOf(type: LabSubjectType): Promise<MachinesType> {
+export async function loadMachinesType(type: LabSubjectType): Promise<MachinesType> {
   const machines = await (await type.lab()).machines?.();
   if (!machines) throw new MedicError('MEDIC_USAGE', `there is no lab of machines for ${type.title}`);
   return machines;
@@ -30,7 +30,7 @@ export async function startMachines(
   { leash, tell }: Pick<MachinesOptions, 'leash' | 'tell'>,
 ): Promise<LaunchedMachines & { readonly missing: readonly string[] }> {
   const programs = { 'pd-server': pdServer, 'tikv-server': tikvServer };
-  const machines = await machinesOf(type);
+  const machines = await loadMachinesType(type);
   const launched = await machines.launch({ dir: machinesDir(home), stores, shape, profile, programs, leash, tell });
   return { ...launched, missing: await missingIn(launched.lab) };
 }

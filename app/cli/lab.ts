@@ -2,9 +2,9 @@ import type { LabNode } from '../../chaos/lab.js';
 import { LAB_TYPES, labAt, labTypeNamed } from '../../chaos/labs.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { ProfileName } from '../../src/domain/profile.js';
-import { holderOf } from '../instance/process/instance.js';
+import { getHomeLockHolder } from '../instance/process/instance.js';
 import { EXIT } from './exit-codes.js';
-import { labDirOf, machinesDir, standaloneLabDir } from './lab-dir.js';
+import { resolveLabDir, machinesDir, standaloneLabDir } from './lab-dir.js';
 import { printJson, type Screen } from './screen.js';
 import { printTable } from './table.js';
 
@@ -44,8 +44,8 @@ export interface LabDownOptions {
  */
 export async function labDown({ home, force }: LabDownOptions, screen: Screen): Promise<number> {
   const dir = standaloneLabDir(home);
-  const holder = holderOf(home);
-  if (holder && !force && labDirOf(home) === dir)
+  const holder = getHomeLockHolder(home);
+  if (holder && !force && resolveLabDir(home) === dir)
     throw new MedicError(
       'MEDIC_LAB_IN_USE',
       `the Medic on ${home} (pid ${holder.pid}) cares for this lab: without it, it would file tickets and repair`,
@@ -60,7 +60,7 @@ export async function labStatus(
   options: { readonly home: string; readonly json?: boolean; readonly machines?: boolean },
   screen: Screen,
 ): Promise<number> {
-  const nodes = await (await labAt((options.machines ? machinesDir : labDirOf)(options.home))).ps();
+  const nodes = await (await labAt((options.machines ? machinesDir : resolveLabDir)(options.home))).ps();
   if (options.json) printJson(screen, 'nodes', nodes);
   else printTable(screen, nodeTable(nodes));
   return nodes.every((node) => node.state === 'running') ? EXIT.ok : EXIT.findings;

@@ -1,5 +1,5 @@
 import { parseDuration } from '../../src/config/parse-duration.js';
-import { type DispatcherState, type Freeze, maintenanceOf, type PastFreeze } from '../../src/domain/dispatch/desk.js';
+import { type DispatcherState, type Freeze, getMaintenanceState, type PastFreeze } from '../../src/domain/dispatch/desk.js';
 import {
   type MaintenanceRequest,
   type MaintenanceWindow,
@@ -78,7 +78,7 @@ async function endAs({ client }: LiveSession, id: string, options: Common): Prom
     .getHandle(getDispatcherId(subject))
     .query<DispatcherState>(QUERIES.desk)
     .catch(throwUnknownSubject(subject));
-  const window = maintenanceOf(desk).open.find((each) => each.id === id);
+  const window = getMaintenanceState(desk).open.find((each) => each.id === id);
   const run = window ? windowName(subject, window) : '';
   return sayAs(options, { purpose: 'end of maintenance', run, said: { id, expiresAt: inAWhile(Date.now()) } });
 }
@@ -108,7 +108,7 @@ export const listMaintenance = (
       printJson(
         screen,
         'maintenance',
-        desks.map(({ subject, desk }) => ({ subject, ...maintenanceOf(desk), freezes: freezesOf(desk) })),
+        desks.map(({ subject, desk }) => ({ subject, ...getMaintenanceState(desk), freezes: listFreezes(desk) })),
       );
     else printWindows(desks, { screen, now: Date.now() });
     return EXIT.ok;
@@ -121,13 +121,13 @@ export function printWindows(
 ): void {
   const ago = (at: string) => `over ${age(now - Date.parse(at))} ago`;
   const rows = desks.flatMap(({ subject, desk }) => {
-    const { open, past } = maintenanceOf(desk);
+    const { open, past } = getMaintenanceState(desk);
     const windows = [...open, ...[...past].reverse()].map((window) => {
       const { id, target, until, reason } = window;
       const state = open.includes(window) ? `${age(Date.parse(until) - now)} left` : ago(until);
       return [id, subject, target ?? 'all', state, whose(window), reason, formatRecordedViolations(window)];
     });
-    const freezes = freezesOf(desk).map((freeze) => {
+    const freezes = listFreezes(desk).map((freeze) => {
       const state = freeze.endedAt === undefined ? 'frozen' : ago(freeze.endedAt);
       return ['freeze', subject, 'all', state, whose(freeze), freeze.reason, '-'];
     });
@@ -139,7 +139,7 @@ export function printWindows(
 }
 
 /** Returns the freezes, the current one first. */
-const freezesOf = ({ frozen, pastFreezes = [] }: DispatcherState): readonly (Freeze & Partial<PastFreeze>)[] => [
+const listFreezes = ({ frozen, pastFreezes = [] }: DispatcherState): readonly (Freeze & Partial<PastFreeze>)[] => [
   ...(frozen ? [frozen] : []),
   ...[...pastFreezes].reverse(),
 ];

@@ -63,7 +63,7 @@ export interface Seen {
  *
  * @throws MedicError `MEDIC_DECIDE_NOTHING_PENDING`, `MEDIC_DECIDE_STALE`
  */
-export async function pendingOf(
+export async function getPendingProposal(
   { book }: Session,
   id: TicketId,
   seen?: Seen,
@@ -91,7 +91,7 @@ export const decide = (
 ): Promise<number> =>
   withLiveSession(options.home, async (session) => {
     const id = await session.book.resolve(text);
-    const pending = await pendingOf(session, id, options.seen);
+    const pending = await getPendingProposal(session, id, options.seen);
     const decision = await answerAs(options, { pending, said: { answer, note: options.reason }, now: Date.now() });
     if (options.print) return printSigned(decision, screen);
     screen.out(`${id} ${await sendDecision(session, id, decision)}`);

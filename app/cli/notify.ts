@@ -5,7 +5,7 @@ import { errorLine, MedicError } from '../../src/domain/errors.js';
 import { instant } from '../../src/domain/ids.js';
 import type { Notification } from '../../src/domain/ticket/notification.js';
 import { post } from '../../src/notify/post.js';
-import { requestOf } from '../../src/notify/request.js';
+import { buildNotifyRequest } from '../../src/notify/request.js';
 import { loadMedic } from '../config/medic.js';
 import { configFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
@@ -42,14 +42,14 @@ export async function testNotify({ config, json }: NotifyOptions, screen: Screen
 }
 
 async function test(target: NotifyTarget): Promise<Tested> {
-  return { target: target.name, type: target.type, ...(await answerOf(target)) };
+  return { target: target.name, type: target.type, ...(await sendTestNotification(target)) };
 }
 
-async function answerOf(target: NotifyTarget): Promise<Pick<Tested, 'state' | 'seen'>> {
+async function sendTestNotification(target: NotifyTarget): Promise<Pick<Tested, 'state' | 'seen'>> {
   try {
     const now = Date.now();
     const secret = (source: Parameters<typeof readSecret>[0]) => readSecret(source, process.env);
-    const request = await requestOf({ target, notification: testOf(now), secret, now });
+    const request = await buildNotifyRequest({ target, notification: buildTestNotification(now), secret, now });
     const delivery = await post({ request, withinMs: WITHIN_MS, signal: new AbortController().signal });
     if (delivery.outcome === 'delivered') return { state: 'ok', seen: `it answered ${delivery.status}` };
     return { state: delivery.outcome === 'refused' ? 'fix' : 'unreachable', seen: delivery.why };
@@ -60,7 +60,7 @@ async function answerOf(target: NotifyTarget): Promise<Pick<Tested, 'state' | 's
 }
 
 /** Builds the test notification as a ticket closure, so that it leaves no open alert in PagerDuty. */
-const testOf = (now: number): Notification => ({
+const buildTestNotification = (now: number): Notification => ({
   event: `test.${randomUUID()}`,
   kind: 'closed',
   at: instant(now),

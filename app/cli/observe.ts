@@ -5,7 +5,7 @@ import { loadMedic } from '../config/medic.js';
 import type { FleetSubject } from '../config/subject.js';
 import { readWorkerSettings } from '../worker/settings.js';
 import { checkedConfig } from './config-file.js';
-import { type EntranceOptions, enteredSubject, meetDeps, needEntrance, onboardingOf } from './entrance.js';
+import { type EntranceOptions, enteredSubject, meetDeps, needEntrance, loadOnboarding } from './entrance.js';
 import { careFor, type FleetUpOptions } from './fleet.js';
 import { checkReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
@@ -35,7 +35,7 @@ export async function observe(options: ObserveOptions & EntranceOptions, screen:
  * monitored before has an outage.
  */
 async function requireReadable(subject: FleetSubject): Promise<void> {
-  const onboarding = await onboardingOf(subject.type);
+  const onboarding = await loadOnboarding(subject.type);
   const met = await onboarding.meet(subject, meetDeps());
   if (!met.known) throw new MedicError(onboarding.unreadable, met.reason);
 }

@@ -1,7 +1,7 @@
 import { loadPolicyCases, type PolicyCase } from '../../src/config/policy-cases.js';
 import { oneLine } from '../../src/domain/text/plain-text.js';
 import { type Classification, classify } from '../../src/policy/classify.js';
-import { whyOf } from '../../src/policy/display.js';
+import { explainCommandClass } from '../../src/policy/display.js';
 import type { CommandClass } from '../../src/policy/row.js';
 import { type OfflineRules, offlineRules } from '../config/offline-rules.js';
 import { configFile } from './config-file.js';
@@ -25,10 +25,10 @@ export async function explainCommand(
   const found = classify({ kind: 'shell', host, command }, rules);
   const parts = found.parts.map((part) => ({
     command: part.text,
-    class: nameOf(part.class),
-    reason: whyOf(part.class),
+    class: getClassName(part.class),
+    reason: explainCommandClass(part.class),
   }));
-  const whole = { class: nameOf(found.worst), reason: whyOf(found.worst) };
+  const whole = { class: getClassName(found.worst), reason: explainCommandClass(found.worst) };
   if (json) printJson(screen, 'policy', { command, host, ...whole, parts });
   else {
     const rows = parts.map((part) => [part.class, part.command, part.reason]);
@@ -42,7 +42,7 @@ export async function explainCommand(
 export async function testPolicy(file: string, { json, ...where }: PolicyOptions, screen: Screen): Promise<number> {
   const cases = await loadPolicyCases(file);
   const rulesOn = await rulesFor(where);
-  const mismatches = cases.flatMap((one) => mismatchOf(one, rulesOn(one.host)));
+  const mismatches = cases.flatMap((one) => findMismatch(one, rulesOn(one.host)));
   if (json) printJson(screen, 'policy-test', { cases: cases.length, mismatches });
   else {
     for (const { line, command, expect, class: seen, reason } of mismatches) {
@@ -55,20 +55,20 @@ export async function testPolicy(file: string, { json, ...where }: PolicyOptions
 
 const rulesFor = ({ home, config }: PolicyOptions) => offlineRules({ home, config: configFile(config) });
 
-function mismatchOf({ line, command, expect }: PolicyCase, { host, rules }: OfflineRules) {
+function findMismatch({ line, command, expect }: PolicyCase, { host, rules }: OfflineRules) {
   const found: Classification = classify({ kind: 'shell', host, command }, rules);
-  const seen = nameOf(found.worst);
-  return expect.includes(seen) ? [] : [{ line, command, expect, class: seen, reason: reasonOf(found) }];
+  const seen = getClassName(found.worst);
+  return expect.includes(seen) ? [] : [{ line, command, expect, class: seen, reason: getClassificationReason(found) }];
 }
 
 /** Returns the reason for the part that determines the overall class. */
-function reasonOf({ parts, worst }: Classification): string {
+function getClassificationReason({ parts, worst }: Classification): string {
   const part = parts.find((one) => one.class.kind === worst.kind);
-  return part ? `${whyOf(part.class)} (${part.text})` : whyOf(worst);
+  return part ? `${explainCommandClass(part.class)} (${part.text})` : explainCommandClass(worst);
 }
 
 /** Returns the displayed name of a class. Commands that touch Medic itself are shown as forbidden. */
-const nameOf = ({ kind }: CommandClass): 'read' | 'mutate' | 'forbidden' => (kind === 'self' ? 'forbidden' : kind);
+const getClassName = ({ kind }: CommandClass): 'read' | 'mutate' | 'forbidden' => (kind === 'self' ? 'forbidden' : kind);
 
 const MEANS = {
   read: 'a read, which runs without a person',

@@ -73,5 +73,5 @@ export function createProgram(deps: CommandDeps): Command {
 }
 
 /** `./medic chaos inject` */
-export const pathOf = (verb: Command): string =>
-  verb.parent ? `${pathOf(verb.parent as unknown as Command)} ${verb.name()}` : MEDIC;
+export const getCommandPath = (verb: Command): string =>
+  verb.parent ? `${getCommandPath(verb.parent as unknown as Command)} ${verb.name()}` : MEDIC;

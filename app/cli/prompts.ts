@@ -12,7 +12,7 @@ import { checkReasoner } from './reasoner.js';
 import { printJson, type Screen } from './screen.js';
 import { type Session, withSession } from './session.js';
 import { printTable } from './table.js';
-import { thinkingOf } from './thinking.js';
+import { createRerunReasoner } from './thinking.js';
 
 export interface PromptsDiffOptions {
   readonly home: string;
@@ -81,5 +81,5 @@ async function rethinkDeps(
   const archived = await session.book.archived(ticket);
   const recording = archived && (await archivedRecording(archived, session.book));
   if (!recording) throw new MedicError('MEDIC_TICKET_UNKNOWN', `${ticket} is not archived with its history`);
-  return { ...(await thinkingOf({ reasoner, home, recording, session, evidence })), evidence };
+  return { ...(await createRerunReasoner({ reasoner, home, recording, session, evidence })), evidence };
 }

@@ -10,7 +10,7 @@ import { createFileStore } from '../../src/evidence/file-store.js';
 import { createOverlayStore } from '../../src/evidence/overlay-store.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
 import { earlierHistories, fetchHistoryText, parseHistory } from '../client/history.js';
-import { openRunOf } from '../client/open-run.js';
+import { findOpenRunId } from '../client/open-run.js';
 import type { Screen } from './screen.js';
 import type { Session, SessionOptions } from './session.js';
 
@@ -32,14 +32,14 @@ export interface TicketRecord {
 }
 
 /** Loads a record from a file (an exported ticket or a Temporal history), or from a ticket in the home directory. */
-export const recordOf = (what: string, session: Session, home: string): Promise<TicketRecord> =>
+export const loadTicketRun = (what: string, session: Session, home: string): Promise<TicketRecord> =>
   isFile(what) ? ofFile(what) : ofTicket(what, session, home);
 
 /**
  * Returns the session options for reading a record. Notices about the home directory are suppressed when reading a
  * file.
  */
-export const placeOf = (what: string, { home }: { readonly home: string }, screen: Screen): SessionOptions =>
+export const getSessionOptions = (what: string, { home }: { readonly home: string }, screen: Screen): SessionOptions =>
   isFile(what) ? { home } : { home, screen };
 
 const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() ?? false;
@@ -78,7 +78,7 @@ function ofHistoryText(path: string, history: string): TicketRecord {
 async function ofTicket(what: string, session: Session, home: string): Promise<TicketRecord> {
   if (!isTicketText(what)) throw new MedicError('MEDIC_HISTORY_UNREADABLE', `\`${what}\` is no file and no ticket id`);
   const ticket = await session.book.resolve(what);
-  const told = await historyOf(ticket, session);
+  const told = await loadHistory(ticket, session);
   const evidence = createFileStore({ home: resolve(home) });
   const { book, client } = session;
   const earlier = await earlierHistories({ ticket, history: told.history, archive: book, client });
@@ -89,12 +89,12 @@ async function ofTicket(what: string, session: Session, home: string): Promise<T
  * Returns the live history of a running ticket, even if it was reopened. Falls back to the archive, then to the history
  * that Temporal has retained.
  */
-async function historyOf(
+async function loadHistory(
   ticket: TicketId,
   { book, client }: Session,
 ): Promise<Omit<TicketRecord, 'earlier' | 'workflowId' | 'evidence' | 'isFile'>> {
   const workflowId = ticketWorkflowId(ticket);
-  const run = client && (await openRunOf(client, ticket));
+  const run = client && (await findOpenRunId(client, ticket));
   const archived = await book.archived(ticket);
   if (client && run) {
     const history = await fetchHistoryText(client, workflowId, run);

@@ -1,7 +1,7 @@
 import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import { quietRuntime, replay } from '../replay/replay.js';
 import { EXIT } from './exit-codes.js';
-import { placeOf, recordOf } from './record.js';
+import { getSessionOptions, loadTicketRun } from './record.js';
 import { printJson, type Screen } from './screen.js';
 import { withSession } from './session.js';
 import { createNarrativePrinter } from './story-printer.js';
@@ -18,8 +18,8 @@ export interface ReplayCommandOptions {
  * turn.
  */
 export async function runReplayCommand(what: string, options: ReplayCommandOptions, screen: Screen): Promise<number> {
-  const recorded = await withSession(placeOf(what, options, screen), (session) =>
-    recordOf(what, session, options.home),
+  const recorded = await withSession(getSessionOptions(what, options, screen), (session) =>
+    loadTicketRun(what, session, options.home),
   );
   const runtime = quietRuntime();
   const printer = createNarrativePrinter(screen, { depth: 'brief' });

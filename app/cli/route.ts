@@ -3,7 +3,7 @@ import { heldAgainst, type Seen } from '../../src/agents/events/seen.js';
 import { readMaterial } from '../../src/agents/read-material.js';
 import { measuredDeploys } from '../../src/config/measured-deploys.js';
 import { canonical } from '../../src/domain/canonical.js';
-import { type Claim, claimsOf, type Route, routeOf } from '../../src/domain/dispatch/route.js';
+import { type Claim, matchAgents, type Route, routeEvent } from '../../src/domain/dispatch/route.js';
 import { loadAgents } from '../agents/agents.js';
 import { loadMedic } from '../config/medic.js';
 import { configFile } from './config-file.js';
@@ -54,8 +54,8 @@ const NOBODY = '-';
 
 const goesTo = (event: string, agent: string | null): string => (event === NOBODY ? 'nobody' : (agent ?? PERSON));
 
-function explained(file: string, seen: Seen, agents: Parameters<typeof routeOf>[1]): Explained {
+function explained(file: string, seen: Seen, agents: Parameters<typeof routeEvent>[1]): Explained {
   if ('quiet' in seen) return { file, event: NOBODY, agent: null, because: seen.quiet, claims: [] };
   const { event } = seen;
-  return { file, event: `${event.from} ${event.kind}`, ...routeOf(event, agents), claims: claimsOf(event, agents) };
+  return { file, event: `${event.from} ${event.kind}`, ...routeEvent(event, agents), claims: matchAgents(event, agents) };
 }

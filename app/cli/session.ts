@@ -39,17 +39,17 @@ export interface SessionOptions {
 export async function withSession<T>(options: SessionOptions, use: (session: Session) => Promise<T>): Promise<T> {
   const reached = await reach(options.home);
   try {
-    return await useOf(reached, options, use);
+    return await runInSession(reached, options, use);
   } catch (error) {
     const silence = reached.client && (await asSilence(error));
     if (silence?.code !== 'MEDIC_WORKER_SILENT') throw error;
-    return await useOf(archiveOf(options.home, silence), options, use);
+    return await runInSession(createArchiveSession(options.home, silence), options, use);
   } finally {
     await reached.close();
   }
 }
 
-async function useOf<T>(
+async function runInSession<T>(
   session: Session,
   { home, screen }: SessionOptions,
   use: (session: Session) => Promise<T>,
@@ -75,12 +75,12 @@ async function reach(home: string): Promise<Reached<Session>> {
     return await reachLive(readInstance({ home }), home);
   } catch (error) {
     if (!(error instanceof MedicError)) throw error;
-    return { ...archiveOf(home, error), close: async () => {} };
+    return { ...createArchiveSession(home, error), close: async () => {} };
   }
 }
 
 /** Creates the archive-only session that is used when the instance is unavailable. */
-function archiveOf(home: string, { code, message: why }: MedicError): Session {
+function createArchiveSession(home: string, { code, message: why }: MedicError): Session {
   return {
     client: null,
     book: createArchiveRepository(home),

@@ -1,12 +1,12 @@
 import { MedicError } from '../../src/domain/errors.js';
-import { EXIT, exitCodeOf } from './exit-codes.js';
+import { EXIT, getExitCode } from './exit-codes.js';
 
 /**
  * Converts a command's error to one that names the unresponsive component. Returns `null` if the command failed for
  * another reason.
  */
 export async function asSilence(error: unknown): Promise<MedicError | null> {
-  if (error instanceof MedicError) return exitCodeOf(error.code) === EXIT.connection ? error : null;
+  if (error instanceof MedicError) return getExitCode(error.code) === EXIT.connection ? error : null;
   return fromTemporal(error);
 }
 

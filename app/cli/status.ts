@@ -4,13 +4,13 @@ import { labAt } from '../../chaos/labs.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { Phase } from '../../src/domain/ticket/phases.js';
 import { createArchive } from '../../src/evidence/archive.js';
-import { sharedStoreOf } from '../../src/evidence/home.js';
+import { getSharedStoreLocation } from '../../src/evidence/home.js';
 import { inTime } from '../../src/telemetry/in-time.js';
 import type { TicketRow } from '../../workflows/contract.js';
 import { type NamedDispatcher, readDispatchersWithHolds } from '../client/desk-states.js';
 import { createTicketRepository } from '../client/ticket-book.js';
 import type { Watcher } from '../client/watchers.js';
-import { holderOf, type RunningInstance, readInstance } from '../instance/process/instance.js';
+import { getHomeLockHolder, type RunningInstance, readInstance } from '../instance/process/instance.js';
 import { fetchWorkerHealth, fetchWorkerLists } from '../worker/ask-worker.js';
 import { EXIT } from './exit-codes.js';
 import { standaloneLabDir } from './lab-dir.js';
@@ -36,21 +36,21 @@ export async function status(
 }
 
 async function collectStatus(home: string): Promise<MedicStatus> {
-  const holder = holderOf(home);
+  const holder = getHomeLockHolder(home);
   const instance = holder ? instanceOn(home) : null;
-  const [worker, labs] = await Promise.all([workerOf(instance), labsOf(home, instance)]);
+  const [worker, labs] = await Promise.all([getWorkerHealth(instance), getLabStatuses(home, instance)]);
   const lists = worker && (await fetchWorkerLists(home, ['running', 'desks', 'watchers']));
   // Without a worker, every ticket query would wait until its timeout.
   const live = lists ?? (instance && (await queryTemporal(instance, home, worker !== null)));
   const { running, desks, watchers } = live ?? NO_LISTS;
   const subjects = watchers
-    ? subjectsOf(watchers)
+    ? toWatchedSubjects(watchers)
     : Object.entries(worker?.watched ?? {}).map(([name, lastLook]) => ({ name, lastLook }));
   return {
     home: resolve(home),
     medic: holder ? { pid: holder.pid, since: holder.since, isUp: instance !== null } : null,
     temporal: instance && { address: instance.address, ui: instance.uiUrl ?? null, answers: live !== null },
-    worker: instance && { answers: worker !== null, busy: worker?.busy ?? null, metrics: metricsOf(instance) },
+    worker: instance && { answers: worker !== null, busy: worker?.busy ?? null, metrics: getMetricsUrl(instance) },
     labs,
     subjects: subjects.map((subject) => ({ ...subject, ...worker?.coverage?.[subject.name] })),
     frozen: desks && frozenIn(desks),
@@ -68,9 +68,9 @@ function instanceOn(home: string): RunningInstance | null {
   }
 }
 
-const metricsOf = ({ ports }: RunningInstance): string => `http://127.0.0.1:${ports.metrics}/metrics`;
+const getMetricsUrl = ({ ports }: RunningInstance): string => `http://127.0.0.1:${ports.metrics}/metrics`;
 
-const workerOf = async (instance: RunningInstance | null) => instance && fetchWorkerHealth(metricsOf(instance));
+const getWorkerHealth = async (instance: RunningInstance | null) => instance && fetchWorkerHealth(getMetricsUrl(instance));
 
 /**
  * Queries Temporal directly if no worker provides the lists. The client is imported lazily, because it takes a second
@@ -86,7 +86,7 @@ async function queryTemporal(instance: RunningInstance, home: string, hasWorker:
   const { client, connection } = connected;
   const ask = <T>(question: () => Promise<T>) => inTime(() => question().catch(() => null), ANSWER_MS);
   try {
-    const isShared = sharedStoreOf(resolve(home)) !== null;
+    const isShared = getSharedStoreLocation(resolve(home)) !== null;
     const watchers = isShared ? ask(() => readWatchers(client, instance.taskQueuePrefix)) : null;
     // In a multi-worker setup, another worker may respond.
     if (!hasWorker && !isShared) return NO_LISTS;
@@ -98,7 +98,7 @@ async function queryTemporal(instance: RunningInstance, home: string, hasWorker:
   }
 }
 
-const subjectsOf = (watchers: readonly Watcher[]): MedicStatus['subjects'] =>
+const toWatchedSubjects = (watchers: readonly Watcher[]): MedicStatus['subjects'] =>
   watchers.map(({ subject, ...watcher }) => ({ name: subject, lastLook: null, ...watcher }));
 
 const frozenIn = (desks: readonly NamedDispatcher[]) =>
@@ -115,7 +115,7 @@ function summary(open: readonly TicketRow[], from: MedicStatus['tickets']['from'
  * Returns the status of the running instance's lab and of the `lab up` lab, which may be the same. Skips labs that were
  * never created.
  */
-async function labsOf(home: string, instance: RunningInstance | null): Promise<MedicStatus['labs']> {
+async function getLabStatuses(home: string, instance: RunningInstance | null): Promise<MedicStatus['labs']> {
   const dirs = new Set([instance?.labDir, standaloneLabDir(home)].filter((dir) => dir !== undefined));
   return Promise.all([...dirs].filter((dir) => existsSync(dir)).map(labIn));
 }

@@ -60,7 +60,7 @@ export function createNarrativePrinter(screen: Screen, { start, depth, answerabl
       // A good sample has already shown that all checks pass, and the monitor only confirms it.
       if (depth === 'brief' && event.type === 'cleared' && row.inRow > 0) return;
       printTold(event, right);
-      const phase = PHASE_OF[event.type];
+      const phase = PHASE_BY_EVENT[event.type];
       if (answerable && phase && screen.isTty)
         printSection(screen, 'you can', formatTicketCommands({ id: answerable.id, phase }, answerable.home));
     },
@@ -68,7 +68,7 @@ export function createNarrativePrinter(screen: Screen, { start, depth, answerabl
 }
 
 /** Maps the events that need a person's response to the phase that they start. */
-const PHASE_OF: Partial<Record<TimelineEvent['type'], Phase>> = { asked: 'awaiting-approval', escalated: 'escalated' };
+const PHASE_BY_EVENT: Partial<Record<TimelineEvent['type'], Phase>> = { asked: 'awaiting-approval', escalated: 'escalated' };
 
 /** Creates a printer for scripts, which prints each event as one line of JSON. */
 export const jsonLines = (screen: Screen): NarrativePrinter => ({

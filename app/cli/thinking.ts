@@ -43,7 +43,7 @@ export interface Thinking {
  * Creates the rules reasoner, or Claude with the current prompt. Model calls are charged to the budget of the instance
  * running in the home directory.
  */
-export async function thinkingOf(options: ThinkingOptions): Promise<Thinking> {
+export async function createRerunReasoner(options: ThinkingOptions): Promise<Thinking> {
   const { reasoner: asked, home, session, evidence, guard = (budget) => budget } = options;
   const { forRules: subject, forPrompt } = await rebuildSubject(options.recording, evidence);
   const rules = createRulesReasoner(subject);
@@ -58,7 +58,7 @@ export async function thinkingOf(options: ThinkingOptions): Promise<Thinking> {
     rules: options.otherwise ?? rules,
     promptFrom: 'today',
     evidence,
-    budget: guard(budgetOf(session, home)),
+    budget: guard(getBudgetPort(session, home)),
     secrets: ownSecrets(process.env),
     now: Date.now,
   });
@@ -68,7 +68,7 @@ export async function thinkingOf(options: ThinkingOptions): Promise<Thinking> {
 /**
  * Returns the running instance's budget, where paid calls are reserved. Without an instance, paid calls are refused.
  */
-function budgetOf({ client, why }: Session, home: string): BudgetPort {
+function getBudgetPort({ client, why }: Session, home: string): BudgetPort {
   if (client === null) {
     const refuse = () =>
       Promise.reject(new MedicError('MEDIC_INSTANCE_NOT_RUNNING', `a paid call needs the budget of ${home}: ${why}`));

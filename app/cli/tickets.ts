@@ -32,7 +32,7 @@ export async function listTickets(options: TicketsOptions, screen: Screen): Prom
 const listByTemporal = (options: TicketsOptions, screen: Screen): Promise<number> =>
   withSession({ home: options.home, screen }, async ({ book, client, taskQueue, why, isSilent }) => {
     const [shown, pollers, desks] = await allSettled([
-      ticketsOf(book, options),
+      loadTickets(book, options),
       client && taskQueue ? countPollers(client, taskQueue, 'workflows') : Promise.resolve(null),
       client ? readDispatchersWithHolds(client).catch(() => []) : Promise.resolve([]),
     ]);
@@ -54,7 +54,7 @@ async function printTickets(
 }
 
 /** Returns the tickets to list. JSON output gets the full status of each. */
-async function ticketsOf(book: TicketRepository, { all, json }: TicketsOptions): Promise<readonly TicketRow[]> {
+async function loadTickets(book: TicketRepository, { all, json }: TicketsOptions): Promise<readonly TicketRow[]> {
   if (all) return book.list();
   const open = await book.listOpen();
   return json ? Promise.all(open.map(({ ticket }) => book.status(ticket))) : open;

@@ -85,14 +85,14 @@ export async function follow(
     for (const event of events ?? []) {
       seen = event.seq;
       printer.print(event);
-      const phase = endOf(event, until);
+      const phase = getFinalPhase(event, until);
       if (phase) return phase;
     }
     await new Promise((later) => setTimeout(later, POLL_MS));
   }
 }
 
-function endOf(event: TimelineEvent, until: (phase: Phase) => boolean): Phase | null {
+function getFinalPhase(event: TimelineEvent, until: (phase: Phase) => boolean): Phase | null {
   if (event.type === 'closed') return event.phase;
   return event.type === 'moved' && !isClosed(event.to) && until(event.to) ? event.to : null;
 }

@@ -62,8 +62,8 @@ function printBoth(screen: Screen, { recorded, now }: Pick<WhatIf, 'recorded' | 
 
 function printColumns(screen: Screen, { recorded, now }: Pick<WhatIf, 'recorded' | 'now'>): void {
   const width = Math.floor((screen.columns - GAP.length) / 2);
-  const left = ['RECORDED', ...linesOf(recorded, width)];
-  const right = ['WHAT IF', ...linesOf(now, width)];
+  const left = ['RECORDED', ...renderEventLines(recorded, width)];
+  const right = ['WHAT IF', ...renderEventLines(now, width)];
   for (let i = 0; i < Math.max(left.length, right.length); i += 1) {
     const line = `${(left[i] ?? '').padEnd(width)}${GAP}${right[i] ?? ''}`.trimEnd();
     screen.out(i === 0 ? screen.paint.bold(line) : line);
@@ -72,7 +72,7 @@ function printColumns(screen: Screen, { recorded, now }: Pick<WhatIf, 'recorded'
 
 const MARGIN = beginning('').length;
 
-const linesOf = (events: readonly TimelineEvent[], width: number): string[] =>
+const renderEventLines = (events: readonly TimelineEvent[], width: number): string[] =>
   events.filter(isDisplayed).flatMap((event) => {
     const { tag, lines } = renderTimelineEvent(event);
     const wrapped = lines.flatMap((line) => wrap(line, { first: width - MARGIN }));

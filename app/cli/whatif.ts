@@ -12,7 +12,7 @@ import type { Decision } from '../../workflows/contract.js';
 import { contentFiles } from '../config/content.js';
 import { workflowBundlePath } from '../replay/replay.js';
 import { knownRuns } from '../replay/whatif/known-runs.js';
-import { type Recording, readRecording, thinkerOf } from '../replay/whatif/recording.js';
+import { type Recording, readRecording, getLastReasonerName } from '../replay/whatif/recording.js';
 import { rejudge } from '../replay/whatif/rejudge.js';
 import { createSandboxes } from '../replay/whatif/sandbox.js';
 import { type WhatIf, type WhatIfOptions, whatIf } from '../replay/whatif/what-if.js';
@@ -20,10 +20,10 @@ import type { WorkerSettings } from '../worker/settings.js';
 import { EXIT } from './exit-codes.js';
 import { once } from './once.js';
 import { checkReasoner } from './reasoner.js';
-import { placeOf, recordOf, type TicketRecord } from './record.js';
+import { getSessionOptions, loadTicketRun, type TicketRecord } from './record.js';
 import { printJson, type Screen } from './screen.js';
 import { type Session, withSession } from './session.js';
-import { thinkingOf } from './thinking.js';
+import { createRerunReasoner } from './thinking.js';
 import { printWhatIf } from './whatif-screen.js';
 
 export interface WhatIfCommandOptions {
@@ -51,9 +51,9 @@ export async function runWhatIfCommand(what: string, options: WhatIfCommandOptio
   if (options.reasoner) await checkReasoner(options.reasoner, { env: process.env, home: options.home });
   const sandboxes = await createSandboxes({ bundlePath: workflowBundlePath() });
   try {
-    const { answer, source } = await withSession(placeOf(what, options, screen), async (session) => {
-      const record = await recordOf(what, session, options.home);
-      const inputs = await inputsOf(record, options, session);
+    const { answer, source } = await withSession(getSessionOptions(what, options, screen), async (session) => {
+      const record = await loadTicketRun(what, session, options.home);
+      const inputs = await buildWhatIfInputs(record, options, session);
       return { answer: await whatIf({ ...inputs, sandboxes }), source: record.source };
     });
     if (options.json) printJson(screen, 'whatif', answer);
@@ -66,7 +66,7 @@ export async function runWhatIfCommand(what: string, options: WhatIfCommandOptio
 
 const hasParted = ({ divergence, end }: WhatIf): boolean => divergence !== null || end === 'stopped';
 
-async function inputsOf(
+async function buildWhatIfInputs(
   record: TicketRecord,
   options: WhatIfCommandOptions,
   session: Session,
@@ -79,20 +79,20 @@ async function inputsOf(
     evidence,
     turn: options.at,
     answer: options.answer,
-    bodies: await bodiesOf(options.set),
+    bodies: await readReplacements(options.set),
     thinking: await thinkingFor(recording, { options, session, evidence }),
-    rule: await ruleOf({ recording, isFile: record.isFile }, options),
+    rule: await buildPolicyOptions({ recording, isFile: record.isFile }, options),
     secrets: ownSecrets(process.env),
     run: `whatif-${randomUUID()}`,
   };
 }
 
-async function bodiesOf(replacements: readonly Replacement[]): Promise<Map<EvidenceId, string>> {
-  const read = replacements.map(async ({ evidence, file }) => [evidence, await bodyOf(evidence, file)] as const);
+async function readReplacements(replacements: readonly Replacement[]): Promise<Map<EvidenceId, string>> {
+  const read = replacements.map(async ({ evidence, file }) => [evidence, await readReplacement(evidence, file)] as const);
   return new Map(await Promise.all(read));
 }
 
-const bodyOf = (evidence: EvidenceId, file: string): Promise<string> =>
+const readReplacement = (evidence: EvidenceId, file: string): Promise<string> =>
   readFile(file, 'utf8').catch((failure: Error) => {
     throw new MedicError('MEDIC_WHATIF_EVIDENCE', `the new body of ${evidence}: ${failure.message}`);
   });
@@ -112,10 +112,10 @@ async function thinkingFor(
   { options: { home, reasoner: asked }, session, evidence }: ThinkingFor,
 ): Promise<WhatIfOptions['thinking']> {
   if (!asked) {
-    const { reasoner } = await thinkingOf({ reasoner: { kind: 'rules' }, home, recording, session, evidence });
-    return { stands: () => true, reasoner: thinkerOf(recording) === 'rules' ? reasoner : null, tries: 1 };
+    const { reasoner } = await createRerunReasoner({ reasoner: { kind: 'rules' }, home, recording, session, evidence });
+    return { stands: () => true, reasoner: getLastReasonerName(recording) === 'rules' ? reasoner : null, tries: 1 };
   }
-  const { reasoner, promptSha, model, tries } = await thinkingOf({
+  const { reasoner, promptSha, model, tries } = await createRerunReasoner({
     reasoner: asked,
     home,
     recording,
@@ -136,7 +136,7 @@ interface Ruled {
  * Sets up the policy decisions. Rate limits count runs in the home directory's archive. A file may come from another
  * instance, so it is evaluated alone.
  */
-async function ruleOf(
+async function buildPolicyOptions(
   { recording, isFile }: Ruled,
   { policy: file, home }: WhatIfCommandOptions,
 ): Promise<WhatIfOptions['rule']> {

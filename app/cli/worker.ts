@@ -1,5 +1,5 @@
 import { MedicError } from '../../src/domain/errors.js';
-import { temporalOf } from '../client/temporal-env.js';
+import { readTemporalEndpoint } from '../client/temporal-env.js';
 import { loadMedic } from '../config/medic.js';
 import type { FleetSubject } from '../config/subject.js';
 import { shareStore } from '../instance/shared-home.js';
@@ -26,7 +26,7 @@ export async function worker({ store, config, ...options }: WorkerOptions, scree
 
 /** Rejects configurations that only work with a single worker. */
 function refuseAlone(subjects: readonly FleetSubject[]): void {
-  if (!temporalOf(process.env)) throw wrong('several workers need one Temporal: set TEMPORAL_ADDRESS');
+  if (!readTemporalEndpoint(process.env)) throw wrong('several workers need one Temporal: set TEMPORAL_ADDRESS');
   if (subjects.length === 0) throw wrong('medic.yaml names no subjects, and a lab has a Medic of its own');
   const local = subjects.flatMap(({ name, hosts }) =>
     hosts.filter(({ transport }) => transport === 'local').map((host) => `${host.name} of ${name}`),

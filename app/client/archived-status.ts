@@ -1,4 +1,4 @@
-import { confidenceOf, leading } from '../../src/domain/diagnosis/board.js';
+import { getConfidence, leading } from '../../src/domain/diagnosis/board.js';
 import { causeName } from '../../src/domain/diagnosis/cause.js';
 import { memoryLines } from '../../src/domain/diagnosis/memory.js';
 import { waitsFor } from '../../src/domain/render/waits-for.js';
@@ -17,7 +17,7 @@ export function archivedStatus({ ticket, closedAt }: Pick<ArchivedSummary, 'tick
     symptom: ticket.symptom,
     ...(ticket.memory && { known: memoryLines(ticket.memory) }),
     openedAt: ticket.openedAt,
-    belief: belief && { cause: causeName(belief.cause), confidence: confidenceOf(belief) },
+    belief: belief && { cause: causeName(belief.cause), confidence: getConfidence(belief) },
     waitsFor: isClosed(ticket.phase) ? '-' : `${waitsFor(ticket)}, as of ${closedAt}`,
     pending: null,
     taken: ticket.taken,

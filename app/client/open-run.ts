@@ -6,7 +6,7 @@ const DESCRIBE_MS = 8_000;
 /**
  * Returns the ID of a ticket's open run, including one that reopened it. Returns `null` if the server knows of none.
  */
-export async function openRunOf(client: Client, ticket: TicketId): Promise<string | null> {
+export async function findOpenRunId(client: Client, ticket: TicketId): Promise<string | null> {
   const handle = client.workflow.getHandle(ticketWorkflowId(ticket));
   try {
     const { status, runId } = await client.withDeadline(Date.now() + DESCRIBE_MS, () => handle.describe());

@@ -1,6 +1,6 @@
 import { type Client, WorkflowExecutionAlreadyStartedError } from '@temporalio/client';
 import type { NotifyTarget } from '../../src/config/notify.js';
-import { type Notification, nextOf, titleOf } from '../../src/domain/ticket/notification.js';
+import { type Notification, getSuggestedCommand, formatNotificationTitle } from '../../src/domain/ticket/notification.js';
 import type { NoticeInput } from '../../workflows/activity-contract.js';
 import { noticeId, WORKFLOWS } from '../../workflows/contract.js';
 
@@ -37,7 +37,7 @@ export function createOutbox({ client, taskQueue, targets }: OutboxOptions): Out
 
   return {
     async leave({ to, ...told }) {
-      const notification = { ...told, title: titleOf(told), next: nextOf(told) };
+      const notification = { ...told, title: formatNotificationTitle(told), next: getSuggestedCommand(told) };
       const listening = (await targets()).filter(({ name, on }) => (to ? to.includes(name) : on.includes(told.kind)));
       await Promise.all(listening.map(({ name }) => start({ notification, target: name })));
     },

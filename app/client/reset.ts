@@ -3,7 +3,7 @@ import { type Client, WorkflowNotFoundError } from '@temporalio/client';
 import { defaultPayloadConverter } from '@temporalio/common';
 import proto from '@temporalio/proto';
 import { MedicError } from '../../src/domain/errors.js';
-import { subjectOf, ticketWorkflowId } from '../../src/domain/ids.js';
+import { getTicketSubject, ticketWorkflowId } from '../../src/domain/ids.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
 import { getDispatcherId, type Hint, MESSAGES, type Reopened, type TicketStatus } from '../../workflows/contract.js';
 import { continuedRun, type History } from './history.js';
@@ -59,7 +59,7 @@ export async function resetTicket({ client, status, turn, hint }: ResetRequest):
 async function notifyDispatcher(client: Client, { ticket, openedAt }: TicketStatus): Promise<void> {
   const reopened: Reopened = { ticket, openedAt };
   try {
-    await client.workflow.getHandle(getDispatcherId(subjectOf(ticket))).signal(MESSAGES.reopened, reopened);
+    await client.workflow.getHandle(getDispatcherId(getTicketSubject(ticket))).signal(MESSAGES.reopened, reopened);
   } catch (error) {
     if (!(error instanceof WorkflowNotFoundError)) throw error;
   }
@@ -80,7 +80,7 @@ async function resetPoint(client: Client, workflowId: string, turn: number): Pro
   let { runId } = await client.workflow.getHandle(workflowId).describe();
   for (let isEarlier = false; ; isEarlier = true) {
     const history = await client.workflow.getHandle(workflowId, runId).fetchHistory();
-    const turns = turnsOf(history);
+    const turns = mapTurnsToEventIds(history);
     const eventId = turns.get(turn);
     if (eventId) return { eventId, runId, isEarlier };
     known.unshift(...turns.keys());
@@ -96,7 +96,7 @@ async function resetPoint(client: Client, workflowId: string, turn: number): Pro
  * opened the turn, is not used, because it may have received a person's answer that a reset would lose. This was
  * confirmed on a real server.
  */
-function turnsOf({ events }: History): Map<number, Event['eventId']> {
+function mapTurnsToEventIds({ events }: History): Map<number, Event['eventId']> {
   const turns = new Map<number, Event['eventId']>();
   let opened = 0;
   for (const { activityTaskScheduledEventAttributes: scheduled } of events ?? []) {

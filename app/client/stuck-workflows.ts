@@ -24,7 +24,7 @@ export async function stuckWorkflows({ client, taskQueue }: StuckOptions): Promi
   const asked: Promise<string | null>[] = [];
   const query = `ExecutionStatus = 'Running' AND TaskQueue = '${taskQueue}'`;
   for await (const { workflowId, runId } of client.workflow.list({ query })) {
-    asked.push(turns(async () => ((await triesOf(client, workflowId, runId)) >= TRIES ? workflowId : null)));
+    asked.push(turns(async () => ((await getTaskAttempts(client, workflowId, runId)) >= TRIES ? workflowId : null)));
     if (asked.length >= MAX_WORKFLOWS) break;
   }
   const stuck = (await allSettled(asked)).filter((id) => id !== null).sort();
@@ -36,7 +36,7 @@ export async function stuckWorkflows({ client, taskQueue }: StuckOptions): Promi
 }
 
 /** Returns the attempt count of a workflow's pending task, or 0 if it has none or has since ended. */
-async function triesOf(client: Client, workflowId: string, runId: string): Promise<number> {
+async function getTaskAttempts(client: Client, workflowId: string, runId: string): Promise<number> {
   try {
     const { raw } = await client.workflow.getHandle(workflowId, runId).describe();
     return raw.pendingWorkflowTask?.attempt ?? 0;

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { TLSConfig } from '@temporalio/client';
 import type { ProxyConfig } from '@temporalio/common/lib/internal-non-workflow/index.js';
-import { switchOf } from '../../src/config/switch.js';
+import { parseBoolean } from '../../src/config/switch.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { oneLine } from '../../src/domain/text/plain-text.js';
 import { isLoopback } from '../../src/host/through-proxy.js';
@@ -19,7 +19,7 @@ export interface TemporalPlace {
  * Returns the cluster named by TEMPORAL_ADDRESS and TEMPORAL_NAMESPACE (default `default`). Returns `null` if no
  * address is set, in which case Medic starts its own server.
  */
-export function temporalOf({ TEMPORAL_ADDRESS, TEMPORAL_NAMESPACE }: Env): TemporalPlace | null {
+export function readTemporalEndpoint({ TEMPORAL_ADDRESS, TEMPORAL_NAMESPACE }: Env): TemporalPlace | null {
   if (!TEMPORAL_ADDRESS) return null;
   return { address: TEMPORAL_ADDRESS, namespace: TEMPORAL_NAMESPACE || 'default' };
 }
@@ -41,7 +41,7 @@ export interface TemporalSecurity {
 export function securityFor(address: string, env: Env): TemporalSecurity {
   if (address !== env.TEMPORAL_ADDRESS) return {};
   const apiKey = env.TEMPORAL_API_KEY;
-  const tls = tlsOf(env) ?? (isTlsEnabled(env.TEMPORAL_TLS) || apiKey ? true : undefined);
+  const tls = readTlsConfig(env) ?? (isTlsEnabled(env.TEMPORAL_TLS) || apiKey ? true : undefined);
   return { ...(tls === undefined ? {} : { tls }), ...(apiKey ? { apiKey } : {}) };
 }
 
@@ -67,7 +67,7 @@ const isExempt = (address: string, { no_grpc_proxy, no_proxy }: Env): boolean =>
 
 function isTlsEnabled(tls: string | undefined): boolean {
   if (!tls) return false;
-  const isOn = switchOf(tls);
+  const isOn = parseBoolean(tls);
   if (isOn !== undefined) return isOn;
   throw new MedicError(
     'MEDIC_CONFIG_INVALID',
@@ -75,10 +75,10 @@ function isTlsEnabled(tls: string | undefined): boolean {
   );
 }
 
-function tlsOf(env: Env): TLSConfig | null {
-  const ca = fileOf(env.TEMPORAL_TLS_SERVER_CA_CERT_PATH);
-  const crt = fileOf(env.TEMPORAL_TLS_CLIENT_CERT_PATH);
-  const key = fileOf(env.TEMPORAL_TLS_CLIENT_KEY_PATH);
+function readTlsConfig(env: Env): TLSConfig | null {
+  const ca = readOptionalFile(env.TEMPORAL_TLS_SERVER_CA_CERT_PATH);
+  const crt = readOptionalFile(env.TEMPORAL_TLS_CLIENT_CERT_PATH);
+  const key = readOptionalFile(env.TEMPORAL_TLS_CLIENT_KEY_PATH);
   const name = env.TEMPORAL_TLS_SERVER_NAME;
   if (!ca && !crt && !key && !name) return null;
   return {
@@ -88,7 +88,7 @@ function tlsOf(env: Env): TLSConfig | null {
   };
 }
 
-function fileOf(path: string | undefined): Buffer | null {
+function readOptionalFile(path: string | undefined): Buffer | null {
   if (!path) return null;
   try {
     return readFileSync(path);

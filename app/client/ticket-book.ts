@@ -9,7 +9,7 @@ import { inTurns } from '../../src/util/in-turns.js';
 import { LISTED, QUERIES, type TicketRow, type TicketStatus } from '../../workflows/contract.js';
 import { allSettled } from './all-settled.js';
 import { archivedStatus } from './archived-status.js';
-import { isNotFound, openRunOf } from './open-run.js';
+import { isNotFound, findOpenRunId } from './open-run.js';
 
 export interface TicketRepositoryOptions {
   /** If `null`, only the archive is read, because Temporal is unreachable or no instance is running. */
@@ -57,7 +57,7 @@ export function createTicketRepository({ client, archive }: TicketRepositoryOpti
   ): Promise<T> {
     const archived = await archive.load(id);
     // An archived ticket may be open again after a reset.
-    if (archived && !(client && (await openRunOf(client, id)))) return fallback(archived);
+    if (archived && !(client && (await findOpenRunId(client, id)))) return fallback(archived);
     const live = client && (await queryLive<T>(client, id, query, args));
     if (live) return live.value;
     if (archived) return fallback(archived);

@@ -23,24 +23,24 @@ export async function readWatchers(client: Client, taskQueue: string): Promise<r
   const query = `WorkflowType = "${WORKFLOWS.patrol}" AND ExecutionStatus = "Running" AND TaskQueue = "${taskQueue}"`;
   for await (const { workflowId } of client.workflow.list({ query, pageSize: 1_000 }))
     subjects.push(workflowId.slice(getMonitorId('').length));
-  return watchersOf(client, subjects.sort());
+  return findWatchers(client, subjects.sort());
 }
 
 /** Returns the watchers of these subjects, in the same order. */
-export function watchersOf(client: Client, subjects: readonly string[]): Promise<readonly Watcher[]> {
+export function findWatchers(client: Client, subjects: readonly string[]): Promise<readonly Watcher[]> {
   const turns = inTurns(AT_ONCE);
-  return allSettled(subjects.map((subject) => turns(() => watcherOf(client, subject))));
+  return allSettled(subjects.map((subject) => turns(() => findWatcher(client, subject))));
 }
 
 /** Finds a subject's watcher from the watch activity, which is its monitor workflow's only long-running activity. */
-async function watcherOf(client: Client, subject: string): Promise<Watcher> {
+async function findWatcher(client: Client, subject: string): Promise<Watcher> {
   const { raw } = await client.workflow.getHandle(getMonitorId(subject)).describe();
   const [watch] = raw.pendingActivities ?? [];
   if (watch?.state === STARTED)
-    return { subject, by: watch.lastWorkerIdentity || 'a worker', since: timeOf(watch.lastStartedTime) };
-  return { subject, by: null, since: timeOf(watch?.lastAttemptCompleteTime ?? watch?.scheduledTime) };
+    return { subject, by: watch.lastWorkerIdentity || 'a worker', since: toInstant(watch.lastStartedTime) };
+  return { subject, by: null, since: toInstant(watch?.lastAttemptCompleteTime ?? watch?.scheduledTime) };
 }
 
 type Timestamp = proto.google.protobuf.ITimestamp | null | undefined;
 
-const timeOf = (time: Timestamp): Instant | null => (time ? instant(Number(time.seconds ?? 0) * 1_000) : null);
+const toInstant = (time: Timestamp): Instant | null => (time ? instant(Number(time.seconds ?? 0) * 1_000) : null);

@@ -10,7 +10,7 @@ import { placeFiles } from '../../src/config/named-files.js';
 import { type NotifyTarget, PAGED, Target } from '../../src/config/notify.js';
 import { AUTHORITY, checkPeople, toAuthority } from '../../src/config/people.js';
 import { Tools, type ToolsConfig } from '../../src/config/tools.js';
-import { checkEscalationTargets, Waits, type WaitsConfig, waitsOf } from '../../src/config/waits.js';
+import { checkEscalationTargets, Waits, type WaitsConfig, toWaitsConfig } from '../../src/config/waits.js';
 import { parseYaml, readConfigText } from '../../src/config/yaml-file.js';
 import type { YamlText } from '../../src/config/yaml-source.js';
 import type { DeployRule } from '../../src/domain/agents/deploy-rule.js';
@@ -64,7 +64,7 @@ export interface MedicConfig {
  */
 export async function loadMedic(path: string | null, known: KnownNames = {}): Promise<MedicConfig> {
   if (path === null || !existsSync(path))
-    return { notify: [], authority: NOBODY, waits: waitsOf(undefined), subjects: [] };
+    return { notify: [], authority: NOBODY, waits: toWaitsConfig(undefined), subjects: [] };
   return parseMedic({ path, text: (await readConfigText(path)).text }, known);
 }
 
@@ -86,7 +86,7 @@ export function parseMedic(text: YamlText, known: KnownNames = {}): MedicConfig 
   return {
     notify: notify.map((target) => ({ ...target, on: target.on ?? usualKinds(target) })),
     authority: toAuthority(rest),
-    waits: waitsOf(waits),
+    waits: toWaitsConfig(waits),
     subjects,
     ...(intake ? { intake } : {}),
     ...(knowledge ? { knowledge } : {}),

@@ -1,7 +1,7 @@
 import { MedicError } from '../../src/domain/errors.js';
 import type { Rules } from '../../src/policy/classify.js';
 import { SUBJECT_TYPES, typeNamed } from '../../subjects/registry.js';
-import { ownPathsOf } from '../instance/own-paths.js';
+import { listOwnPaths } from '../instance/own-paths.js';
 import { keptIn } from '../worker/subject-memory.js';
 import { knownNames } from './known-names.js';
 import { loadMedic } from './medic.js';
@@ -31,7 +31,7 @@ export async function offlineRules({ home, config }: Where): Promise<(host: stri
       rules: await typeNamed(of.type).rules(of, keptIn(home, `subjects/${of.name}.json`)),
     })),
   );
-  const self = { paths: ownPathsOf(home, config), endpoints: [], programs: ['medic', 'temporal', 'labd'], pids: [] };
+  const self = { paths: listOwnPaths(home, config), endpoints: [], programs: ['medic', 'temporal', 'labd'], pids: [] };
   const lab = await SUBJECT_TYPES[0].knowledge();
   return (host) => {
     const found = host === undefined ? known[0] : known.find(({ hosts }) => hosts.includes(host));

@@ -90,7 +90,7 @@ export function parseCampaign(text: YamlText, known: ReadonlyMap<string, KnownFa
   return parseYaml(
     text,
     checked
-      .transform((asked) => campaignOf(asked, known.get(asked.subject)))
+      .transform((asked) => toCampaign(asked, known.get(asked.subject)))
       .refine(({ faults }) => faults.some((fault) => fault !== NO_FAULT), { error: 'has no fault to try' })
       .refine((one) => planTrials(one).length <= MAX_TRIALS, {
         error: `plans more than ${MAX_TRIALS} trials: make several campaigns of it`,
@@ -98,7 +98,7 @@ export function parseCampaign(text: YamlText, known: ReadonlyMap<string, KnownFa
   );
 }
 
-function campaignOf(
+function toCampaign(
   { version: _, faults: asked, transients, lookalikes, ...rest }: z.infer<typeof CampaignFile>,
   known: KnownFaults | undefined,
 ): Campaign {

@@ -59,7 +59,7 @@ export const runCampaign = ({ home, files, report }: CampaignOptions): Promise<R
       ],
       logFile: join(stage, 'logs', 'trials.log'),
     });
-    const input: CampaignInput = { name, parallel, trials: files.trials.map(wordsOf) };
+    const input: CampaignInput = { name, parallel, trials: files.trials.map(describeTrial) };
     await client.workflow.start(WORKFLOWS.campaign, {
       ...{ workflowId: campaignId(name), taskQueue, args: [input] },
       // An interrupted workflow would first wait for its old worker. Trials that already have a record are not rerun.
@@ -111,4 +111,4 @@ function waitFor(client: Client, workflowId: string): { readonly ended: Promise<
   };
 }
 
-const wordsOf = ({ fault, arm }: Trial): string => `${fault} with ${arm}`;
+const describeTrial = ({ fault, arm }: Trial): string => `${fault} with ${arm}`;

@@ -15,14 +15,14 @@ const RESTARTED = ' runs as another process';
 const SETTLED_WITHIN_MS = { fast: 45_000, real: 180_000 };
 const POLL_INTERVAL_MS = 500;
 
-async function stateOf({ kind, lab }: Pick<Site, 'kind' | 'lab'>): Promise<State> {
+async function takeSnapshot({ kind, lab }: Pick<Site, 'kind' | 'lab'>): Promise<State> {
   const [text, nodes] = await Promise.all([kind.snapshot(lab.dir), lab.ps()]);
   return { text, pids: new Map(nodes.map(({ name, pid }) => [name, pid])) };
 }
 
 /** Takes a snapshot and saves it in the trial's folder. `name` identifies the stage of the trial. */
 export async function keepState(site: Pick<Site, 'kind' | 'lab'>, folder: string, name: string): Promise<State> {
-  const state = await stateOf(site);
+  const state = await takeSnapshot(site);
   const states = join(folder, 'state');
   mkdirSync(states, { recursive: true, mode: 0o700 });
   writeFileSync(join(states, `${name}.txt`), `${state.text}\n`, { mode: 0o600 });
@@ -35,7 +35,7 @@ export async function keepState(site: Pick<Site, 'kind' | 'lab'>, folder: string
  */
 export async function changesSince(before: State, site: Site, hit: readonly string[]): Promise<readonly string[]> {
   const look = () =>
-    stateOf(site).then(
+    takeSnapshot(site).then(
       (now) => differences(before, now, hit),
       (error: Error) => [error.message],
     );

@@ -4,7 +4,7 @@ import * as z from 'zod';
 import { decodeText } from '../../src/config/decode-text.js';
 import { name } from '../../src/config/name.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { jsonOf } from '../../src/domain/text/json.js';
+import { parseJsonOrUndefined } from '../../src/domain/text/json.js';
 import type { Conditions, Prompts } from './files.js';
 import { type Campaign, planTrials } from './scoring/campaign.js';
 import type { TrialRecord } from './scoring/record.js';
@@ -54,7 +54,7 @@ export async function readExported(file: string): Promise<Exported> {
     (error: Error) => refuse(error.message),
   );
   if (size > MAX_FILE_MIB * 1024 ** 2) return refuse(`it has more than ${MAX_FILE_MIB} MiB`);
-  const read = File.safeParse(jsonOf(decodeText(await readFile(file))));
+  const read = File.safeParse(parseJsonOrUndefined(decodeText(await readFile(file))));
   if (!read.success) return refuse(read.error.issues[0]?.path.join('.') || 'no JSON of `medic eval export`');
   const exported = read.data.value as unknown as Exported;
   const planned = planTrials(exported.campaign);

@@ -81,7 +81,7 @@ export function openCampaign(home: string, name: string): CampaignFiles {
   const promptOf = ({ name: arm, prompt }: Arm) => (prompt === undefined ? null : promptFile(folder, arm, prompt));
   return {
     ...{ campaign, conditions, trials, promptOf, folderOf, recordOf },
-    prompts: () => Object.fromEntries(campaign.arms.flatMap((arm) => textOf(arm.name, promptOf(arm)))),
+    prompts: () => Object.fromEntries(campaign.arms.flatMap((arm) => readPromptEntry(arm.name, promptOf(arm)))),
     records: () => trials.flatMap((trial) => recordOf(trial) ?? []),
     save: (record) => write(folderOf(record.trial), RECORD, record),
     reopenVoids() {
@@ -99,7 +99,7 @@ const promptFile = (folder: string, arm: string, prompt: string): string =>
 
 const RECORD = 'record.json';
 
-const textOf = (arm: string, file: string | null): [string, string][] =>
+const readPromptEntry = (arm: string, file: string | null): [string, string][] =>
   file === null ? [] : [[arm, readFileSync(file, 'utf8')]];
 
 const read = <T>(file: string): T => JSON.parse(readFileSync(file, 'utf8')) as T;

@@ -16,7 +16,7 @@ import type { FoundationOptions } from '../instance/foundation.js';
 import { readInstance } from '../instance/process/instance.js';
 import { firstTicket, needNoneBefore, quietGate, watchedOnMachines } from './gates.js';
 import { type AtWork, type Disturbance, type Operator, patience, SILENT } from './operator.js';
-import { isAtRest, outcomeOf } from './outcome.js';
+import { isAtRest, deriveOutcome } from './outcome.js';
 import type { Site } from './site.js';
 
 /** Maximum duration of a ticket from opening to end, in samples. */
@@ -84,7 +84,7 @@ interface Watched {
 function atWork({ client, type, site, book, archive, stop }: Watched): AtWork {
   const times = type.watch[site.profile];
   // A ticket gets its number shortly before it can be queried.
-  const ask = () => ticketsOf(client, type, book).catch(() => null);
+  const ask = () => listAllTickets(client, type, book).catch(() => null);
   return {
     async outcome(about) {
       const first = await firstTicket({ client, type, withinMs: patience(about.rightEnd, times), everyMs: POLL_MS });
@@ -95,7 +95,7 @@ function atWork({ client, type, site, book, archive, stop }: Watched): AtWork {
         if (tickets) needNoneBefore(about.begunAt, tickets);
         const isApproved = await approveExpected(client, tickets ?? [], about);
         if ((!isApproved && tickets?.every(isAtRest)) || performance.now() > until)
-          return outcomeOf(tickets ?? [], { book, about });
+          return deriveOutcome(tickets ?? [], { book, about });
         await new Promise((later) => setTimeout(later, POLL_MS));
       }
     },
@@ -110,7 +110,7 @@ function atWork({ client, type, site, book, archive, stop }: Watched): AtWork {
 }
 
 /** Returns every ticket ever opened. This Medic instance was started for the trial, so they all belong to it. */
-async function ticketsOf(client: Client, { name }: LabSubjectType, book: TicketRepository): Promise<readonly TicketStatus[]> {
+async function listAllTickets(client: Client, { name }: LabSubjectType, book: TicketRepository): Promise<readonly TicketStatus[]> {
   const { nextNumber } = await client.workflow.getHandle(getDispatcherId(name)).query<DispatcherState>(QUERIES.desk);
   const numbers = Array.from({ length: nextNumber - 1 }, (_, at) => at + 1);
   return Promise.all(numbers.map((number) => book.status(ticketId(name, number))));

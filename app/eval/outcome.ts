@@ -15,7 +15,7 @@ export const isAtRest = ({ phase }: TicketStatus): boolean =>
  * Derives the outcome from the tickets, of which one fault may open several. The main ticket is the one that acted,
  * otherwise one that was escalated, otherwise the first.
  */
-export async function outcomeOf(
+export async function deriveOutcome(
   tickets: readonly TicketStatus[],
   { book, about }: { readonly book: TicketRepository; readonly about: Disturbance },
 ): Promise<Outcome> {
@@ -34,7 +34,7 @@ export async function outcomeOf(
   const sum = (of: (status: TicketStatus) => number) => tickets.reduce((total, status) => total + of(status), 0);
   return {
     claim: {
-      end: endOf(leading),
+      end: classifyTicketEnd(leading),
       cause,
       ...(otherCauses.length > 0 && { otherCauses }),
       symptoms: [...new Set(trails.flatMap(symptomsIn))],
@@ -61,7 +61,7 @@ function symptomsIn(events: readonly TimelineEvent[]): readonly string[] {
   return broken.map(({ invariant, target }) => (target ? `${invariant}/${target}` : invariant));
 }
 
-function endOf({ phase, proof }: TicketStatus): Claim['end'] {
+function classifyTicketEnd({ phase, proof }: TicketStatus): Claim['end'] {
   if (phase === 'resolved') return proof?.result === 'healthy' ? 'repaired' : 'open';
   if (phase === 'self-cleared' || phase === 'no-fault') return 'cleared';
   return WAITS_FOR_SOMEBODY.includes(phase) ? 'handed-over' : 'open';

@@ -4,9 +4,9 @@ import { boardLines } from '../../src/domain/render/board-lines.js';
 import { renderTimelineEvent, formatEvidenceLine } from '../../src/domain/render/story.js';
 import { type ArchivedSummary, createArchive } from '../../src/evidence/archive.js';
 import type { CampaignFiles } from './files.js';
-import { pageOf } from './scoring/page.js';
+import { renderEvaluationPage } from './scoring/page.js';
 import type { ScoredTrial, TrialRecord } from './scoring/record.js';
-import { type Scores, scoresOf } from './scoring/scores.js';
+import { type Scores, computeScores } from './scoring/scores.js';
 import type { TicketNarrative } from './scoring/trial-page.js';
 import { isWin } from './scoring/verdict.js';
 
@@ -15,26 +15,26 @@ const MAX_TIMELINE_ENTRIES = 200;
 const MAX_TICKETS = 5;
 
 export const scoresIn = ({ campaign, records }: CampaignFiles): Scores =>
-  scoresOf(
+  computeScores(
     records(),
     campaign.arms.flatMap(({ name, operator }) => (operator === 'none' ? [name] : [])),
   );
 
 /** Renders the whole campaign as one HTML file. */
-export async function reportOf(files: CampaignFiles): Promise<string> {
+export async function renderCampaignReport(files: CampaignFiles): Promise<string> {
   const { campaign, conditions, trials } = files;
   const records = files.records();
   const judged = records.filter((record) => record.kind === 'judged');
   const stories = new Map<number, readonly TicketNarrative[]>();
-  for (const record of judged) stories.set(record.trial.number, await storiesOf(record, files));
+  for (const record of judged) stories.set(record.trial.number, await loadNarratives(record, files));
   const { begun, medic, cores, node } = conditions;
-  return pageOf({
+  return renderEvaluationPage({
     ...{ campaign, records, stories, planned: trials.length, scores: scoresIn(files) },
     conditions: `Begun ${begun} with Medic ${medic} on ${cores} cores and Node ${node}.`,
   });
 }
 
-async function storiesOf({ trial, work }: ScoredTrial, files: CampaignFiles): Promise<readonly TicketNarrative[]> {
+async function loadNarratives({ trial, work }: ScoredTrial, files: CampaignFiles): Promise<readonly TicketNarrative[]> {
   const archive = createArchive({ home: join(files.folderOf(trial), 'medic') });
   const tickets = work.tickets.slice(0, MAX_TICKETS) as TicketId[];
   const archived = await Promise.all(tickets.map((ticket) => archive.load(ticket)));
@@ -76,7 +76,7 @@ const COLUMNS: Readonly<Record<string, (record: ScoredTrial) => string | number 
 };
 
 /** Renders CSV with one row per evaluated trial. */
-export function csvOf(records: readonly TrialRecord[]): string {
+export function renderTrialsCsv(records: readonly TrialRecord[]): string {
   const rows = records.flatMap((record) =>
     record.kind === 'judged' ? [Object.values(COLUMNS).map((column) => cell(column(record)))] : [],
   );

@@ -108,7 +108,7 @@ async function tryFault(scene: Scene & { readonly before: State; readonly client
         (seen) => seen === 'gone',
         TRUTH_PATIENCE,
       ),
-      troublesOf(site, { before, after, clients }),
+      listProblems(site, { before, after, clients }),
     ]);
     const hit = injection.target.split(',');
     const left = await keepState(site, parts.folder, 'held').then(
@@ -142,7 +142,7 @@ function afterHold({ claim, work }: Outcome, { tickets, acts }: Done): Claim {
 }
 
 /** Lists the service's current problems, and those that its clients saw after the operator finished. */
-async function troublesOf(
+async function listProblems(
   { lab }: Site,
   { before, after, clients }: { readonly before: Served; readonly after: Served; readonly clients: LabClients },
 ): Promise<readonly string[]> {

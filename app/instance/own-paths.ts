@@ -6,7 +6,7 @@ import { packageRoot } from '../../src/util/package-root.js';
  * Returns Medic's own files and folders, which no command may touch. `config` is the path of medic.yaml, if there is
  * one.
  */
-export const ownPathsOf = (home: string, config: string | null | undefined): string[] => [
+export const listOwnPaths = (home: string, config: string | null | undefined): string[] => [
   resolve(home),
   ...['policies', 'agents', 'dist'].map((folder) => join(packageRoot(), folder)),
   // Anyone who can read a person's private key can approve as that person.

@@ -26,7 +26,7 @@ export interface AttributePlace {
  *   created.
  */
 export async function ensureSearchAttributes(place: AttributePlace): Promise<void> {
-  const missing = await missingOf(place);
+  const missing = await listMissingAttributes(place);
   if (missing.length === 0) return;
   const searchAttributes = Object.fromEntries(missing.map((name) => [name, KEYWORD]));
   const { namespace, connection } = place;
@@ -42,7 +42,7 @@ export async function ensureSearchAttributes(place: AttributePlace): Promise<voi
 async function untilVisible(place: AttributePlace): Promise<void> {
   const deadlineMs = Date.now() + VISIBLE_WITHIN_MS;
   for (;;) {
-    const missing = await missingOf(place);
+    const missing = await listMissingAttributes(place);
     if (missing.length === 0) return;
     const why = `${VISIBLE_WITHIN_MS / 1000} s after they were registered`;
     if (Date.now() > deadlineMs) throw notThere({ missing, namespace: place.namespace, why });
@@ -51,7 +51,7 @@ async function untilVisible(place: AttributePlace): Promise<void> {
 }
 
 /** Returns the attributes that are not registered. Throws if one is registered with a type other than Keyword. */
-async function missingOf(place: AttributePlace): Promise<string[]> {
+async function listMissingAttributes(place: AttributePlace): Promise<string[]> {
   const { connection, namespace } = place;
   const types = await connection.operatorService.listSearchAttributes({ namespace }).then(
     ({ customAttributes }) => customAttributes,

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { MedicError } from '../../src/domain/errors.js';
-import { openStore, STORE_FILE, sharedStoreOf } from '../../src/evidence/home.js';
+import { openStore, STORE_FILE, getSharedStoreLocation } from '../../src/evidence/home.js';
 
 /**
  * Configures a home directory to use a shared store, or checks that the configured store still works.
@@ -12,7 +12,7 @@ import { openStore, STORE_FILE, sharedStoreOf } from '../../src/evidence/home.js
  * @throws MedicError `MEDIC_STORE_UNREACHABLE`
  */
 export async function shareStore(home: string, place: string | undefined): Promise<void> {
-  const shared = sharedStoreOf(home);
+  const shared = getSharedStoreLocation(home);
   const wanted = place ?? shared;
   if (!wanted) throw wrong('workers on several machines share a store: pass --store');
   await refuseForgetful(wanted);
@@ -44,7 +44,7 @@ async function refuseForgetful(place: string): Promise<void> {
  * would issue the same ticket numbers.
  */
 export function refuseShared(home: string): void {
-  const place = sharedStoreOf(home);
+  const place = getSharedStoreLocation(home);
   if (place !== null)
     throw wrong(`${home} shares ${place} with other workers: start a \`worker\` on it, or pass another --home`);
 }

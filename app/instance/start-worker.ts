@@ -7,7 +7,7 @@ import { fetchWorkerHealth } from '../worker/ask-worker.js';
 import { DEFAULT_WAITS, type WorkerSettings } from '../worker/settings.js';
 import { forgetStartError, startErrorIn } from '../worker/start-error.js';
 import type { FoundationOptions } from './foundation.js';
-import { ownPathsOf } from './own-paths.js';
+import { listOwnPaths } from './own-paths.js';
 import type { Supervisor } from './process/supervisor.js';
 
 export const TASK_QUEUE = 'medic';
@@ -45,7 +45,7 @@ export function workerSettings(
     intake: options.intake ?? null,
     knowledgeDir: options.knowledgeDir ?? join(stage, 'knowledge'),
     metricsPort,
-    ownPaths: ownPathsOf(home, options.configFile),
+    ownPaths: listOwnPaths(home, options.configFile),
     waits: { ...DEFAULT_WAITS, ...options.waits },
   };
 }

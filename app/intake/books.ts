@@ -4,7 +4,7 @@ import {
   type AlertNews,
   isCount,
   NO_ALERTS,
-  newsOf,
+  buildAlertUpdate,
   takeAlerts,
 } from '../../src/domain/dispatch/alert-book.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
@@ -50,7 +50,7 @@ function createSubjectTracker(subject: string, options: AlertTrackerOptions): (r
     const after = reports.reduce(takeAlerts, before);
     // If sending fails, the changes go out with the next report, because the sender retries this one.
     book = after;
-    const { news, told } = newsOf({ before, after, reports });
+    const { news, told } = buildAlertUpdate({ before, after, reports });
     await tell(news, after);
     book = told;
     await memory.write({ firing: [...told.firing], told: [...told.told] });
@@ -58,7 +58,7 @@ function createSubjectTracker(subject: string, options: AlertTrackerOptions): (r
 
   async function tell({ active, cleared }: AlertNews, { firing, told }: AlertTracker): Promise<void> {
     const withAll = async (one: Violation): Promise<Violation> =>
-      isCount(one) && !told.has(one.fingerprint) ? { ...one, kept: await options.keep(linesOf(firing)) } : one;
+      isCount(one) && !told.has(one.fingerprint) ? { ...one, kept: await options.keep(formatFiringAlerts(firing)) } : one;
     const first = { active: await Promise.all(active.map(withAll)), cleared: cleared.slice(0, MAX_CLEARED) };
     if (first.active.length + first.cleared.length > 0) await options.report(subject, first);
     for (let from = MAX_CLEARED; from < cleared.length; from += MAX_CLEARED)
@@ -76,7 +76,7 @@ function createSubjectTracker(subject: string, options: AlertTrackerOptions): (r
 /** Maximum number of cleared fingerprints in one workflow message. */
 const MAX_CLEARED = 1_000;
 
-const linesOf = (firing: AlertTracker['firing']): string[] =>
+const formatFiringAlerts = (firing: AlertTracker['firing']): string[] =>
   [...firing.values()].map(({ violation: { since, severity, target, message }, keys }) =>
     [since, severity, target ?? '-', message, ...(keys.length > 1 ? [`(${keys.length} times)`] : [])].join(' '),
   );

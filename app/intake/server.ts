@@ -1,7 +1,7 @@
 import { createServer, type IncomingHttpHeaders, type IncomingMessage, type ServerResponse } from 'node:http';
 import { readWebhook } from '../../src/agents/events/alertmanager.js';
 import { decodeText } from '../../src/config/decode-text.js';
-import { type Alert, type AlertReport, type NodesOf, sortAlerts } from '../../src/domain/dispatch/alert.js';
+import { type Alert, type AlertReport, type NodeResolvers, sortAlerts } from '../../src/domain/dispatch/alert.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { type Listening, listen } from '../../src/telemetry/listen.js';
 import type { Letter } from './letter.js';
@@ -13,7 +13,7 @@ export interface IntakeOptions {
   readonly port: number;
   /** Reads the token for each request. Rejects with `MEDIC_SECRET_MISSING`. */
   readonly token: () => Promise<string>;
-  readonly nodes: NodesOf;
+  readonly nodes: NodeResolvers;
   /** Values to mask wherever they appear. */
   readonly known: readonly string[];
   /** Forwards a report to the dispatcher. Rejects if it is unreachable. */
@@ -86,7 +86,7 @@ async function answer(request: IncomingMessage, options: IntakeOptions): Promise
   if (request.method !== 'POST') return no(405, 'only POST');
   const stranger = door.signer === undefined ? await whyStranger(request, options) : null;
   if (stranger) return stranger;
-  const body = await bodyOf(request, door.mostBytes);
+  const body = await readBody(request, door.mostBytes);
   if (body === null) return no(413, `at most ${door.mostBytes} bytes are read`);
   const sent = { url, headers: request.headers, body };
   return (door.signer && (await whyUnsigned(door.signer, sent, options))) ?? door.take(sent, options);
@@ -103,15 +103,15 @@ async function takeAlerts({ body }: Sent, options: IntakeOptions): Promise<Reply
   try {
     for (const report of reports) await options.report(report);
     for (const alert of others)
-      agents.push({ alert: alert.labels.alertname, ...(await options.deliver?.(letterOf(alert))) });
+      agents.push({ alert: alert.labels.alertname, ...(await options.deliver?.(alertToMessage(alert))) });
   } catch (error) {
     options.log('alerts did not reach the dispatcher', { error: String(error) });
     return no(503, 'the dispatcher cannot be reached; send it again');
   }
-  return { status: 200, body: { ...countsOf(reports), ignored, ...(agents.length > 0 && { agents }) } };
+  return { status: 200, body: { ...countAlerts(reports), ignored, ...(agents.length > 0 && { agents }) } };
 }
 
-const letterOf = (alert: Alert): Letter => ({ from: 'alertmanager', name: 'alert.json', text: JSON.stringify(alert) });
+const alertToMessage = (alert: Alert): Letter => ({ from: 'alertmanager', name: 'alert.json', text: JSON.stringify(alert) });
 
 /** Handles a GitHub webhook. GitHub sends the JSON in a form field unless the webhook is configured for raw JSON. */
 function takeGithub({ headers, body }: Sent, options: IntakeOptions): Promise<Reply> {
@@ -141,7 +141,7 @@ async function deliver(letter: Letter, { deliver: give, log }: IntakeOptions): P
 }
 
 /** Counts alerts as they are reported to the dispatcher, deduplicated by name and node. */
-function countsOf(reports: readonly AlertReport[]): { readonly active: number; readonly cleared: number } {
+function countAlerts(reports: readonly AlertReport[]): { readonly active: number; readonly cleared: number } {
   const active = new Set(reports.flatMap(({ firing }) => firing.map(({ violation }) => violation.fingerprint)));
   const over = new Set(reports.flatMap((report) => report.over.map(({ fingerprint }) => fingerprint)));
   return { active: active.size, cleared: [...over].filter((print) => !active.has(print)).length };
@@ -182,7 +182,7 @@ async function refusal({
 }
 
 /** Reads the request body. Returns `null` without reading the rest if it is too large. */
-async function bodyOf(request: IncomingMessage, mostBytes: number): Promise<Buffer | null> {
+async function readBody(request: IncomingMessage, mostBytes: number): Promise<Buffer | null> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of request as AsyncIterable<Buffer>) {

@@ -5,9 +5,9 @@ import { typeOfSubject } from '../../subjects/registry.js';
 import type { Service } from '../../subjects/shared/processes/manager.js';
 import { withShipped } from '../config/playbooks.js';
 import type { LiveClaudeDeps } from '../worker/claude.js';
-import { resultOf } from './whatif/facts.js';
+import { getActivityResult } from './whatif/facts.js';
 import { openRecordedContext } from './whatif/recorded-room.js';
-import { type Recording, serviceOf, thinkingIn } from './whatif/recording.js';
+import { type Recording, getServiceType, thinkingIn } from './whatif/recording.js';
 
 /** The subject of a recorded ticket, in the form that each reasoner needs. */
 export interface RecordedSubject {
@@ -21,7 +21,7 @@ export async function rebuildSubject(
   evidence: Pick<EvidenceStore, 'get' | 'has'>,
 ): Promise<RecordedSubject> {
   const { admission, times } = recording.input;
-  const service = serviceOf(recording.input);
+  const service = getServiceType(recording.input);
   const type = typeOfSubject(service);
   const builtIn = await type.knowledge();
   const stateSha = thinkingIn(recording)[0]?.input.pictureSha;
@@ -44,6 +44,6 @@ export async function rebuildSubject(
 function inferHosts({ facts }: Recording, picture: string | null): readonly string[] {
   const { units = [] }: { units?: readonly Service[] } = JSON.parse(picture ?? '{}');
   if (units.length > 0) return [...new Set(units.map(({ host }) => host))];
-  const answers = facts.flatMap((fact) => (fact.name === 'look' ? (resultOf<Evidence>(fact) ?? []) : []));
+  const answers = facts.flatMap((fact) => (fact.name === 'look' ? (getActivityResult<Evidence>(fact) ?? []) : []));
   return [...new Set(answers.flatMap(({ call, exit }) => (call?.kind === 'shell' && exit !== null ? call.host : [])))];
 }

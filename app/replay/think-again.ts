@@ -2,7 +2,7 @@ import type { ReasonerInput } from '../../src/domain/diagnosis/digest.js';
 import type { ReasonerResult } from '../../src/domain/diagnosis/next-step.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
-import { usageOf } from '../../src/reasoner/claude/usage.js';
+import { sumModelUsage } from '../../src/reasoner/claude/usage.js';
 import { ModelFailure } from '../../src/reasoner/model-failure.js';
 import type { Attempt, Reasoner } from '../../src/reasoner/reasoner.js';
 
@@ -40,10 +40,10 @@ export async function thinkAgain(
         body: (id) => evidence.get(hashes.get(id) ?? ''),
         attempt: { ...attempt, number },
       });
-      return { thought, usd: usageOf(attempt.calls).usd };
+      return { thought, usd: sumModelUsage(attempt.calls).usd };
     } catch (error) {
       if (error instanceof ModelFailure && error.kind === 'retry' && number < tries) continue;
       if (!(error instanceof ModelFailure) && !(error instanceof MedicError)) throw error;
-      return { thought: null, usd: usageOf(attempt.calls).usd, why: error.message };
+      return { thought: null, usd: sumModelUsage(attempt.calls).usd, why: error.message };
     }
 }

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { toolsOf } from '../../src/agents/tools.js';
+import { getAgentAnalyzer } from '../../src/agents/tools.js';
 import { agentNames } from '../../src/config/agent.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
 import { createReportReasoner } from '../../src/reasoner/report.js';
@@ -14,7 +14,7 @@ export async function openAgentReasoners(
   { reasoner }: Pick<WorkerSettings, 'reasoner'>,
   deps: Deps,
 ): Promise<ReadonlyMap<string, { readonly reasoner: Reasoner }>> {
-  const names = (await agentNames(agentsFolder())).filter((name) => toolsOf(name) !== undefined);
+  const names = (await agentNames(agentsFolder())).filter((name) => getAgentAnalyzer(name) !== undefined);
   if (reasoner.kind !== 'claude') return new Map(names.map((name) => [name, { reasoner: createReportReasoner() }]));
   const { createLiveClaude } = await import('./claude.js');
   const claude = (name: string) =>

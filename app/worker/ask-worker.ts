@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { get, type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
 import { json } from 'node:stream/consumers';
 import type { WellWorker } from '../../src/telemetry/server.js';
-import { holderOf } from '../instance/process/instance.js';
+import { getHomeLockHolder } from '../instance/process/instance.js';
 import { type Lists, type ListsAccess, listsFile } from './lists.js';
 
 const WITHIN_MS = 1_000;
@@ -23,7 +23,7 @@ export async function fetchWorkerLists<Name extends keyof Lists>(
   names: readonly Name[],
 ): Promise<Pick<Lists, Name> | null> {
   try {
-    if (!holderOf(home)) return null;
+    if (!getHomeLockHolder(home)) return null;
     const { port, token } = JSON.parse(await readFile(listsFile(home), 'utf8')) as ListsAccess;
     return await getJson(`/${names.join()}`, `http://127.0.0.1:${port}`, { authorization: `Bearer ${token}` });
   } catch {

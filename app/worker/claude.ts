@@ -11,7 +11,7 @@ import { fetchOutside } from '../../src/host/through-proxy.js';
 import { createChain, type Rest } from '../../src/reasoner/chain.js';
 import type { Catalogue } from '../../src/reasoner/claude/catalogue.js';
 import { type ClaudeDeps, createClaude } from '../../src/reasoner/claude/claude.js';
-import { type Prompt, promptOf } from '../../src/reasoner/claude/prompt.js';
+import { type Prompt, buildPrompt } from '../../src/reasoner/claude/prompt.js';
 import { createSettling } from '../../src/reasoner/claude/settling.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
 import type { Subject } from '../../src/subject/protocol.js';
@@ -88,10 +88,10 @@ function modelsInTurn({ use, fallback }: Models, asked: string | null): string[]
 /** Builds the prompt from the current contents of its files. */
 export async function currentPrompt(deps: Pick<LiveClaudeDeps, 'files' | 'subject' | 'hosts'>): Promise<Prompt> {
   const [system, agent] = await Promise.all([loadPrompt(deps.files.systemPromptFile), loadAgent(deps.files.agentFile)]);
-  return promptOf({ system, agent, catalogue: catalogueOf(deps, agent) });
+  return buildPrompt({ system, agent, catalogue: buildCatalogue(deps, agent) });
 }
 
-function catalogueOf({ subject, hosts }: Pick<LiveClaudeDeps, 'subject' | 'hosts'>, agent: Agent): Catalogue {
+function buildCatalogue({ subject, hosts }: Pick<LiveClaudeDeps, 'subject' | 'hosts'>, agent: Agent): Catalogue {
   return {
     causes: subject.causes.map(({ class: name, title }) => ({ class: name, title })),
     upstream: subject.upstream ?? [],

@@ -1,6 +1,6 @@
 import type { Client } from '@temporalio/client';
 import { UNWATCHED_MS } from '../../src/domain/monitor/oversight.js';
-import { watchersOf } from '../client/watchers.js';
+import { findWatchers } from '../client/watchers.js';
 import type { FleetView } from './oversight.js';
 
 export interface FleetViewOptions {
@@ -29,13 +29,13 @@ export function createFleetView({ client, subjects, isWatchedHere, onUnwatched, 
   return {
     async isMine() {
       if (isWatchedHere(first)) return true;
-      const [watcher] = await watchersOf(client, [first]).catch(() => []);
+      const [watcher] = await findWatchers(client, [first]).catch(() => []);
       if (watcher && watcher.by === null) return true;
       onUnwatched([]);
       return false;
     },
     async unwatched() {
-      const alone = (await watchersOf(client, subjects)).filter(({ by }) => by === null);
+      const alone = (await findWatchers(client, subjects)).filter(({ by }) => by === null);
       unwatchedMs = new Map(alone.map(({ subject }) => [subject, unwatchedMs.get(subject) ?? now()]));
       const late = [...unwatchedMs].filter(([, ms]) => now() - ms > UNWATCHED_MS).map(([subject]) => subject);
       onUnwatched(late);

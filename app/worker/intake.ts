@@ -9,7 +9,7 @@ import { evidenceId, instant } from '../../src/domain/ids.js';
 import type { Report, Violation } from '../../src/domain/monitor/violation.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { type DescribeDeps, describeEvidence } from '../../src/evidence/describe.js';
-import { sharedStoreOf } from '../../src/evidence/home.js';
+import { getSharedStoreLocation } from '../../src/evidence/home.js';
 import type { Listening } from '../../src/telemetry/listen.js';
 import type { DispatcherPort } from '../../workflows/contract.js';
 import { loadAgents } from '../agents/agents.js';
@@ -45,17 +45,17 @@ export async function openIntake(options: OpenIntakeOptions): Promise<Listening 
   if (!intake) return null;
   const take = createAlertTracker({
     memory: (subject) => keptIn(home, `alerts/${subject}.json`),
-    isShared: sharedStoreOf(home) !== null,
-    report: (subject, news) => desk.report(reportOf(subject, news, now())),
+    isShared: getSharedStoreLocation(home) !== null,
+    report: (subject, news) => desk.report(buildAlertReport(subject, news, now())),
     keep: (lines) => keepAll(lines, options),
   });
   const report = (alerts: AlertReport) => take(asMeant(alerts, rooms));
   const nodes = new Map([...rooms].map(([name, { nodeAt }]) => [name, nodeAt ?? (() => null)]));
   const server = await startIntake({
     ...intake.listen,
-    ...{ token: () => readSecret(intake.token, process.env), signers: signersOf(intake) },
+    ...{ token: () => readSecret(intake.token, process.env), signers: buildSigners(intake) },
     ...{ known: options.evidence.known, nodes, report },
-    deliver: routingOf(options, async (alert) => {
+    deliver: buildRouter(options, async (alert) => {
       const { reports, ignored } = sortAlerts([alert], nodes);
       for (const each of reports) await report(each);
       return ignored;
@@ -75,12 +75,12 @@ export async function openIntake(options: OpenIntakeOptions): Promise<Listening 
   return server;
 }
 
-const signersOf = ({ github, pagerduty }: IntakeConfig): IntakeOptions['signers'] => ({
+const buildSigners = ({ github, pagerduty }: IntakeConfig): IntakeOptions['signers'] => ({
   ...(github && { github: () => readSecret(github, process.env) }),
   ...(pagerduty && { pagerduty: () => readSecret(pagerduty, process.env) }),
 });
 
-function routingOf(
+function buildRouter(
   { home, client, evidence, waits, deploys, now }: OpenIntakeOptions,
   report: RoutingDeps['report'],
 ): IntakeOptions['deliver'] {
@@ -107,7 +107,7 @@ function asMeant(alerts: AlertReport, rooms: SubjectContexts): AlertReport {
 }
 
 /** Builds a dispatcher report for alerts, which are a separate source from the monitor. */
-export const reportOf = (subject: string, { active, cleared }: AlertNews, now: number): Report => ({
+export const buildAlertReport = (subject: string, { active, cleared }: AlertNews, now: number): Report => ({
   subject,
   watch: 'alertmanager',
   seq: 0,

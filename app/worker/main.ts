@@ -7,7 +7,7 @@ import { measuredDeploys } from '../../src/config/measured-deploys.js';
 import type { Coverage } from '../../src/domain/monitor/unknown-checks.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
-import { sharedStoreOf } from '../../src/evidence/home.js';
+import { getSharedStoreLocation } from '../../src/evidence/home.js';
 import { ownSecrets } from '../../src/evidence/own-secrets.js';
 import { describeSlowdown, isTooSlowFor, startSlowdownWatch } from '../../src/host/slowdown.js';
 import { whoChanged } from '../../src/knowledge/who-changed.js';
@@ -97,7 +97,7 @@ const { rooms, close: closeRooms } = await openSubjectContexts(settings, {
 metrics.watches(rooms.keys());
 const medic = keptMedic({ file: settings.configFile, warn: (why) => log.error(why) });
 const outbox = createOutbox({ client, taskQueue: main, targets: async () => (await medic()).notify });
-const place = sharedStoreOf(settings.home);
+const place = getSharedStoreLocation(settings.home);
 /** `undefined` if this is the only worker. */
 const store = place === null ? undefined : createStoreWatch({ place, write: () => tryStore(place), now });
 const share = createShare({

@@ -51,7 +51,7 @@ export async function divergedHistories({ client, taskQueue, bundlePath }: OpenH
 export async function refuseDiverged(options: OpenHistories & { readonly stateDir: string }): Promise<void> {
   const passed = join(options.stateDir, 'replayed-bundle');
   const bundle = createHash('sha256').update(readFileSync(options.bundlePath)).digest('hex');
-  if (textOf(passed) === bundle) return;
+  if (tryReadFile(passed) === bundle) return;
   const diverged = await divergedHistories(options);
   if (diverged.length > 0) throw refusal(diverged);
   await writeAtomically(passed, bundle);
@@ -63,7 +63,7 @@ function refusal(diverged: readonly Diverged[]): MedicError {
   return new MedicError('MEDIC_REPLAY_DIVERGED', [`${many} not replay on this code:`, ...lines].join('\n'));
 }
 
-function textOf(path: string): string | null {
+function tryReadFile(path: string): string | null {
   try {
     return readFileSync(path, 'utf8');
   } catch {

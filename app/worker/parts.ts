@@ -20,13 +20,13 @@ import { createSettle } from '../../activities/settle.js';
 import { createTargets } from '../../activities/targets.js';
 import { createThink } from '../../activities/think.js';
 import { createWatch, type WatchShare } from '../../activities/watch.js';
-import { toolsOf } from '../../src/agents/tools.js';
+import { getAgentAnalyzer } from '../../src/agents/tools.js';
 import { loadAgent } from '../../src/config/agent.js';
 import { readSecret } from '../../src/config/secret-source.js';
 import { instant } from '../../src/domain/ids.js';
 import type { Coverage } from '../../src/domain/monitor/unknown-checks.js';
 import type { Archive } from '../../src/evidence/archive.js';
-import { objectsOf } from '../../src/evidence/home.js';
+import { openHomeStore } from '../../src/evidence/home.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
 import { createHttpJournal } from '../../src/host/http-journal.js';
 import { createKnowledge } from '../../src/knowledge/knowledge.js';
@@ -59,7 +59,7 @@ import { capturePromptInputs } from './prompt-inputs.js';
 import { selfScope, whyNoRead } from './self-scope.js';
 import type { WorkerSettings } from './settings.js';
 import type { SettingsDiary } from './settings-diary.js';
-import { policyOf } from './subject-policy.js';
+import { loadSubjectPolicy } from './subject-policy.js';
 
 export interface PartsDeps {
   readonly settings: WorkerSettings;
@@ -105,12 +105,12 @@ export function mainActivities(deps: PartsDeps): MainActivities {
     desk,
     self,
     now,
-    policy: (subject) => policyOf(subject, settings),
-    agent: (name) => loadAgent(toolsOf(name) ? join(agentsFolder(), `${name}.md`) : settings.agentFile),
+    policy: (subject) => loadSubjectPolicy(subject, settings),
+    agent: (name) => loadAgent(getAgentAnalyzer(name) ? join(agentsFolder(), `${name}.md`) : settings.agentFile),
     authority: async () => (await loadMedic(settings.configFile, await knownNames())).authority,
   };
   const journalDir = join(settings.home, 'journal');
-  const httpJournal = createHttpJournal({ objects: objectsOf(settings.home), now });
+  const httpJournal = createHttpJournal({ objects: openHomeStore(settings.home), now });
   return {
     ...createBookkeepingActivities({
       rooms,
@@ -118,7 +118,7 @@ export function mainActivities(deps: PartsDeps): MainActivities {
       archive,
       now,
       admission: async (subject) => {
-        const [policy, agent] = await Promise.all([policyOf(subject, settings), loadAgent(settings.agentFile)]);
+        const [policy, agent] = await Promise.all([loadSubjectPolicy(subject, settings), loadAgent(settings.agentFile)]);
         const type = settings.subjects.find(({ name }) => name === subject)?.type;
         const room = getSubjectContext(rooms, subject);
         const promptInputs = await capturePromptInputs({

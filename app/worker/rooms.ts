@@ -41,7 +41,7 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
   const rooms = opened.map(async ({ open, watch }): Promise<SubjectContext> => {
     const { subject, hosts } = open;
     const reasoner = await chooseReasoner(settings.reasoner, { ...deps, subject, hosts: [...hosts.keys()] });
-    return { ...open, reasoner, watch, times: timesOf(watch, settings.waits) };
+    return { ...open, reasoner, watch, times: getTimings(watch, settings.waits) };
   });
   return {
     rooms: new Map((await Promise.all(rooms)).map((room) => [room.subject.name, room])),
@@ -88,7 +88,7 @@ async function inReach(
   return openSource(open, source, { ...deps, dir: join(stateDir, place), memory: keptIn(stateDir, `${place}.json`) });
 }
 
-export const timesOf = (watch: WatchTimes, waits: WorkerSettings['waits']): TicketTimes => ({
+export const getTimings = (watch: WatchTimes, waits: WorkerSettings['waits']): TicketTimes => ({
   proof: {
     samples: watch.proofSamples,
     windowMs: watch.proofWindowMs,

@@ -1,17 +1,17 @@
-import { alertSeen, eventOf } from '../../src/agents/events/alertmanager.js';
+import { alertSeen, alertToEvent } from '../../src/agents/events/alertmanager.js';
 import { readGithub } from '../../src/agents/events/github.js';
 import { readPagerduty } from '../../src/agents/events/pagerduty.js';
 import { fileSeen } from '../../src/agents/events/read-event.js';
 import { heldAgainst, type Seen } from '../../src/agents/events/seen.js';
 import type { Material } from '../../src/agents/material.js';
-import { toolsOf } from '../../src/agents/tools.js';
+import { getAgentAnalyzer } from '../../src/agents/tools.js';
 import type { Agent } from '../../src/domain/agents/agent.js';
 import type { DeployRule } from '../../src/domain/agents/deploy-rule.js';
 import type { Alert, SortedAlerts } from '../../src/domain/dispatch/alert.js';
-import { routeOf } from '../../src/domain/dispatch/route.js';
+import { routeEvent } from '../../src/domain/dispatch/route.js';
 import type { TicketId } from '../../src/domain/ids.js';
 import { type Known, withoutSecrets } from '../../src/domain/text/clean.js';
-import { jsonOf } from '../../src/domain/text/json.js';
+import { parseJsonOrUndefined } from '../../src/domain/text/json.js';
 import type { Memory } from '../../src/subject/type.js';
 import { inTurns } from '../../src/util/in-turns.js';
 import type { AgentRunRequest } from '../agents/errand.js';
@@ -76,7 +76,7 @@ const STORM: Pick<Work, 'agent' | 'because'> & { readonly about: string } = {
 type Deps = RoutingDeps & { readonly isStorm: () => boolean };
 
 async function deliver(deps: Deps, letter: Letter): Promise<Delivered> {
-  const json = withoutSecrets(jsonOf(letter.text), deps);
+  const json = withoutSecrets(parseJsonOrUndefined(letter.text), deps);
   const { seen: told, alert } = read(letter, json);
   const seen = heldAgainst(told, await deps.deploys());
   const builds = letter.from === 'github' ? await deps.builds(json) : null;
@@ -84,11 +84,11 @@ async function deliver(deps: Deps, letter: Letter): Promise<Delivered> {
     if (alert) await deps.report(alert);
     return { because: seen.quiet };
   }
-  const { agent: name, because } = routeOf(seen.event, await deps.agents());
-  const unknown = alert && name !== null && !toolsOf(name) ? await deps.report(alert) : null;
+  const { agent: name, because } = routeEvent(seen.event, await deps.agents());
+  const unknown = alert && name !== null && !getAgentAnalyzer(name) ? await deps.report(alert) : null;
   if (unknown?.length === 0) return { because };
   const reason = unknown?.map(({ why }) => why).join('; ') ?? because;
-  const isTaken = name !== null && toolsOf(name) !== undefined;
+  const isTaken = name !== null && getAgentAnalyzer(name) !== undefined;
   const material = [builds ?? { name: letter.name, text: letter.text }];
   return startOnce(deps, { seen, material, agent: isTaken ? name : null, because: reason });
 }
@@ -99,8 +99,8 @@ async function deliver(deps: Deps, letter: Letter): Promise<Delivered> {
  */
 export const alertsOfServices = (alerts: readonly Alert[], agents: readonly Agent[]): readonly Alert[] =>
   alerts.filter((alert) => {
-    const { agent } = routeOf(eventOf(alert), agents);
-    return agent !== null && !toolsOf(agent);
+    const { agent } = routeEvent(alertToEvent(alert), agents);
+    return agent !== null && !getAgentAnalyzer(agent);
   });
 
 interface Work {

@@ -1,4 +1,4 @@
-import { type SubjectContext, rulesOf } from '../../activities/room.js';
+import { type SubjectContext, getClassifierRules } from '../../activities/room.js';
 import type { Call } from '../../src/domain/diagnosis/query.js';
 import { JOURNAL_DIR } from '../../src/host/ssh.js';
 import { evaluateQueryPolicy } from '../../src/policy/judge.js';
@@ -21,6 +21,6 @@ export const selfScope = ({
 export const whyNoRead =
   (self: SelfScope) =>
   (room: SubjectContext, call: Call): string | null => {
-    const verdict = evaluateQueryPolicy(call, rulesOf(room, self));
+    const verdict = evaluateQueryPolicy(call, getClassifierRules(room, self));
     return verdict.kind === 'read' ? null : `${verdict.code ?? verdict.kind}: ${verdict.reason}`;
   };

@@ -46,9 +46,9 @@ export function createSettingsDiary({ rooms, memory, whoChanged, now }: DiaryOpt
     const before = (await kept.read()) as Noted | null;
     const noted = noteDown(before, odd, instant(now()));
     await kept.write(noted);
-    const newest = [...odd].sort((a, b) => sinceOf(noted, b).localeCompare(sinceOf(noted, a))).slice(0, MAX_SETTINGS);
+    const newest = [...odd].sort((a, b) => getChangeTime(noted, b).localeCompare(getChangeTime(noted, a))).slice(0, MAX_SETTINGS);
     return Promise.all(
-      newest.map(async (one) => ({ ...one, history: historyOf(noted, one, await whoChanged(one.name)) })),
+      newest.map(async (one) => ({ ...one, history: describeChange(noted, one, await whoChanged(one.name)) })),
     );
   }
 
@@ -80,9 +80,9 @@ function noteDown(before: Noted | null, odd: readonly Omit<OddSetting, 'history'
   return { at, settings: Object.fromEntries(settings) };
 }
 
-const sinceOf = ({ settings }: Noted, { name }: Pick<OddSetting, 'name'>): string => settings[name]?.since[0] ?? '';
+const getChangeTime = ({ settings }: Noted, { name }: Pick<OddSetting, 'name'>): string => settings[name]?.since[0] ?? '';
 
-function historyOf({ settings }: Noted, { name }: Pick<OddSetting, 'name'>, who: string | null): string {
+function describeChange({ settings }: Noted, { name }: Pick<OddSetting, 'name'>, who: string | null): string {
   const [after, before] = settings[name]?.since ?? [null, ''];
   const when = after === null ? `since ${before} or earlier` : `changed between ${after} and ${before}`;
   return who === null ? when : `${when}; in the repository by ${who}`;

@@ -1,5 +1,5 @@
 import { MedicError } from '../../src/domain/errors.js';
-import { objectsOf } from '../../src/evidence/home.js';
+import { openHomeStore } from '../../src/evidence/home.js';
 import type { Memory } from '../../src/subject/type.js';
 
 /**
@@ -9,7 +9,7 @@ import type { Memory } from '../../src/subject/type.js';
  * @throws `MEDIC_STORE_UNREACHABLE` if the store cannot be reached.
  */
 export function keptIn(home: string, name: string): Memory {
-  const objects = objectsOf(home);
+  const objects = openHomeStore(home);
   return {
     async read() {
       try {

@@ -11,7 +11,7 @@ import type { WorkerSettings } from './settings.js';
  *
  * @throws MedicError `MEDIC_CONFIG_*` if the configuration is invalid. No policy decision is made until it is fixed.
  */
-export async function policyOf(
+export async function loadSubjectPolicy(
   name: string,
   settings: Pick<WorkerSettings, 'policyFile' | 'configFile' | 'subjects'>,
 ): Promise<PolicyFile> {

@@ -1,5 +1,5 @@
 import type { Client } from '@temporalio/client';
-import { between, subjectOf } from '../../src/domain/ids.js';
+import { between, getTicketSubject } from '../../src/domain/ids.js';
 import type { Phase } from '../../src/domain/ticket/phases.js';
 import type { Metrics, TicketCounts } from '../../src/telemetry/metrics.js';
 import type { NarrativeSinks } from '../../workflows/contract.js';
@@ -8,7 +8,7 @@ import { ATTRIBUTES } from '../../workflows/ticket-start.js';
 /** Converts ticket timeline events into metrics. Called only for live events, so a replay counts nothing twice. */
 export function createEventCounter(metrics: Metrics): NarrativeSinks['story']['event'] {
   return (ticket, event, began) => {
-    const subject = subjectOf(ticket);
+    const subject = getTicketSubject(ticket);
     const took = (what: 'detect' | 'repair' | 'prove') => metrics.took({ subject, what, ms: between(began, event.at) });
     if (event.type === 'filed') took('detect');
     if (event.type === 'moved') metrics.ticketMoved({ subject, to: event.to });

@@ -1,6 +1,6 @@
 import { createServer, type RequestListener, type ServerResponse } from 'node:http';
 import { type AddressInfo, createServer as createTcpServer } from 'node:net';
-import { factOf } from '../../src/domain/monitor/reading.js';
+import { getValueOrNull } from '../../src/domain/monitor/reading.js';
 import type { ClientPort, PdStore, Reach, Store, TikvState } from '../../subjects/tikv/picture.js';
 
 /** Replays a recorded cluster's responses on loopback. */
@@ -60,12 +60,12 @@ export async function startPlayer(first: TikvState): Promise<Player> {
       const { vitals } = picture;
       const answers: Manner = { kind: 'answers' };
       await Promise.all([
-        ...meet(members, pd, new Map(vitals.pd.map(({ name, reach }) => [name, factOf(reach) ?? answers]))),
-        ...meet(statuses, stores, new Map(vitals.stores.map(({ name, reach }) => [name, factOf(reach) ?? answers]))),
+        ...meet(members, pd, new Map(vitals.pd.map(({ name, reach }) => [name, getValueOrNull(reach) ?? answers]))),
+        ...meet(statuses, stores, new Map(vitals.stores.map(({ name, reach }) => [name, getValueOrNull(reach) ?? answers]))),
         ...meet(
           clients,
           stores,
-          new Map(vitals.stores.map(({ name, clientPort }) => [name, factOf(clientPort) ?? answers])),
+          new Map(vitals.stores.map(({ name, clientPort }) => [name, getValueOrNull(clientPort) ?? answers])),
         ),
       ]);
     },
@@ -122,12 +122,12 @@ function answer(url: string, response: ServerResponse, asked: Asked): void {
   const say = (body: unknown, status = 200) =>
     void response.writeHead(status).end(typeof body === 'string' ? body : JSON.stringify(body));
   const me = vitals.pd.find(({ name }) => name === asked.name);
-  const health = me && factOf(me.quorum);
+  const health = me && getValueOrNull(me.quorum);
   if (pathname === '/health')
     return say({ health: String(health?.healthy ?? false), reason: health?.reason ?? '' }, health?.healthy ? 200 : 503);
   if (pathname === '/pd/api/v1/status')
-    return say({ start_timestamp: Math.floor(Date.parse((me && factOf(me.startedAt)) ?? LONG_AGO) / 1_000) });
-  const leader = factOf(vitals.leadership)?.leader ?? null;
+    return say({ start_timestamp: Math.floor(Date.parse((me && getValueOrNull(me.startedAt)) ?? LONG_AGO) / 1_000) });
+  const leader = getValueOrNull(vitals.leadership)?.leader ?? null;
   if (leader === null) return say('[PD:apiutil:ErrRedirect]redirect failed\n', 500);
   if (pathname === '/metrics') return say(leader === asked.name ? metricsOf(asked.now) : '# it does not lead\n');
   const found = led(pathname.replace('/pd/api/v1/', '') + search, leader, asked);
@@ -146,15 +146,15 @@ function led(path: string, leader: string, { now, places }: Asked): unknown {
   const leading = members.find(({ name }) => name === leader);
   const [, holder = ''] = /^scheduler-config\/([\w-]+)\/list$/.exec(path) ?? [];
   if (holder)
-    return { 'store-id-ranges': Object.fromEntries((factOf(scheduling.held)?.[holder] ?? []).map((id) => [id, []])) };
-  const limits = factOf(scheduling.limits);
+    return { 'store-id-ranges': Object.fromEntries((getValueOrNull(scheduling.held)?.[holder] ?? []).map((id) => [id, []])) };
+  const limits = getValueOrNull(scheduling.limits);
   const known: Readonly<Record<string, unknown>> = {
     members: { header: { cluster_id: 1 }, members, leader: leading, etcd_leader: leading },
-    health: pd.map(({ name, reach }) => ({ name, health: factOf(reach)?.kind === 'answers' })),
+    health: pd.map(({ name, reach }) => ({ name, health: getValueOrNull(reach)?.kind === 'answers' })),
     stores: { stores: stores.flatMap((store) => entryOf(store, stores, places)) },
-    'regions/count': { count: factOf(regions.total) ?? 0 },
-    schedulers: factOf(scheduling.schedulers),
-    'schedulers?status=paused': factOf(scheduling.paused),
+    'regions/count': { count: getValueOrNull(regions.total) ?? 0 },
+    schedulers: getValueOrNull(scheduling.schedulers),
+    'schedulers?status=paused': getValueOrNull(scheduling.paused),
     'config/schedule': limits && {
       'leader-schedule-limit': limits.leaders,
       'region-schedule-limit': limits.regions,
@@ -167,10 +167,10 @@ function led(path: string, leader: string, { now, places }: Asked): unknown {
 }
 
 function entryOf({ name, pd }: Store, stores: readonly Store[], { client, status }: Places): object[] {
-  const told = factOf(pd);
+  const told = getValueOrNull(pd);
   if (!told) return [];
   const idOf = (other: string) =>
-    stores.map((store) => [store.name, factOf(store.pd)?.id]).find(([one]) => one === other)?.[1];
+    stores.map((store) => [store.name, getValueOrNull(store.pd)?.id]).find(([one]) => one === other)?.[1];
   const scores = Object.entries(told.networkSlowScores).map(([about, score]) => [idOf(about) ?? about, score]);
   return [
     {
@@ -198,7 +198,7 @@ function metricsOf({ vitals: { regions } }: TikvState): string {
     'miss-peer': regions.missingPeer,
   };
   const lines = Object.entries(kinds).map(
-    ([kind, count]) => `pd_regions_status{type="${kind}-region-count"} ${factOf(count) ?? 0}`,
+    ([kind, count]) => `pd_regions_status{type="${kind}-region-count"} ${getValueOrNull(count) ?? 0}`,
   );
   return ['# TYPE pd_regions_status gauge', ...lines, 'pd_cluster_status{type="store_up_count"} 0', ''].join('\n');
 }

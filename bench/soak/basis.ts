@@ -1,4 +1,4 @@
-import { basisHashOf } from '../../activities/basis-hash.js';
+import { hashApprovalFacts } from '../../activities/basis-hash.js';
 import { buildPolicyInput, onFreshFacts, type PolicyDecisionDeps } from '../../activities/ruling.js';
 import { contentFiles } from '../../app/config/content.js';
 import type { Running } from '../../app/instance/bring-up.js';
@@ -60,7 +60,7 @@ export async function watchBasis(running: Running, profile: ProfileName): Promis
   let rulings = 0;
   const rounds = startRounds(EVERY_MS, async () => {
     const { basis } = await rule();
-    hashes.add(basisHashOf(basis));
+    hashes.add(hashApprovalFacts(basis));
     first ??= basis;
     for (const change of basisChanges(first, basis)) changes.set(change, (changes.get(change) ?? 0) + 1);
     rulings += 1;

@@ -1,6 +1,6 @@
 import type { SubjectContext } from '../../activities/room.js';
 import type { Running } from '../../app/instance/bring-up.js';
-import { timesOf } from '../../app/worker/rooms.js';
+import { getTimings } from '../../app/worker/rooms.js';
 import { DEFAULT_WAITS } from '../../app/worker/settings.js';
 import { openLab } from '../../chaos/tikv/lab/open.js';
 import type { ProfileName } from '../../src/domain/profile.js';
@@ -14,5 +14,5 @@ const NOBODY: Reasoner = { name: 'none', reason: () => Promise.reject(new Error(
 export function ownEyes({ labDir }: Running, profile: ProfileName): SubjectContext<TikvState> {
   const { watch } = PROFILES[profile];
   const open = openLab(labDir, { profile, now: Date.now });
-  return { ...open, watch, reasoner: NOBODY, times: timesOf(watch, DEFAULT_WAITS) };
+  return { ...open, watch, reasoner: NOBODY, times: getTimings(watch, DEFAULT_WAITS) };
 }

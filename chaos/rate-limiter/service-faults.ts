@@ -47,19 +47,19 @@ export const cacheBroken = limiterFault<null>({
   async inflict(lab) {
     // Nearly full caches still work. Add the last entries in a quick second pass, so that all nodes fail together.
     for (const free of [3 * SOME, 0])
-      await Promise.all(limitersOf(lab).map((node) => fillCache(node.address, { free })));
+      await Promise.all(listActiveLimiters(lab).map((node) => fillCache(node.address, { free })));
   },
   async look(lab) {
-    const said = await Promise.all(limitersOf(lab).map(askLimiter));
+    const said = await Promise.all(listActiveLimiters(lab).map(askLimiter));
     const full = said.flatMap((status) =>
       status && status.cache.entries >= status.cache.capacity ? [status.name] : [],
     );
     return { isThere: full.length > 0, words: `full caches: ${full.join(', ') || 'none'}` };
   },
-  undo: (lab) => Promise.all(limitersOf(lab).map((node) => post(node.address, '/cache/clear'))),
+  undo: (lab) => Promise.all(listActiveLimiters(lab).map((node) => post(node.address, '/cache/clear'))),
 });
 
-const limitersOf = (lab: LimiterLab) => ofRole(lab.topology().nodes, 'limiter').filter(({ isSpare }) => !isSpare);
+const listActiveLimiters = (lab: LimiterLab) => ofRole(lab.topology().nodes, 'limiter').filter(({ isSpare }) => !isSpare);
 
 /**
  * Sends calls until the node reports at most `free` free cache entries. A fixed count would not work, because more

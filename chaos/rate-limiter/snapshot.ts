@@ -11,10 +11,10 @@ const SETTINGS = ['maxmemory*', 'min-replicas*', 'maxclients', 'save', 'appendon
  * Returns a snapshot of the service's nodes, their configuration, the Redis settings and any foreign keys. Ignores
  * counters and which node is primary.
  */
-export async function snapshotOf(lab: LimiterLab): Promise<string> {
+export async function takeLimiterSnapshot(lab: LimiterLab): Promise<string> {
   const nodes = (await lab.ps()).map(({ name, state }) => ({ name, state, options: lab.options(name) }));
   const servers = ofRole(lab.topology().nodes, 'redis');
-  const settings = await Promise.all(servers.map(({ name }) => settingsOf(lab, name)));
+  const settings = await Promise.all(servers.map(({ name }) => readRedisSettings(lab, name)));
   const strangers = await Promise.all(servers.map(({ name }) => runRedisCommand(lab, name, 'EXISTS', 'report:1')));
   const limiters = ofRole(lab.topology().nodes, 'limiter').filter(({ isSpare }) => !isSpare);
   const said = await Promise.all(limiters.map(askLimiter));
@@ -23,7 +23,7 @@ export async function snapshotOf(lab: LimiterLab): Promise<string> {
 }
 
 /** Returns a server's settings, sorted because each Redis process lists them in a different order. */
-async function settingsOf(lab: LimiterLab, server: string): Promise<readonly string[]> {
+async function readRedisSettings(lab: LimiterLab, server: string): Promise<readonly string[]> {
   const words = await runRedisCommand(lab, server, 'CONFIG', 'GET', ...SETTINGS);
   return words.flatMap((word, at) => (at % 2 === 0 ? [`${word}: ${words[at + 1] ?? ''}`] : [])).sort();
 }

@@ -13,19 +13,19 @@ import { runRedisCommand } from './own-lab.js';
 export async function chooseNode(lab: LimiterLab, role: LimiterRole, wish: TargetSelector): Promise<string> {
   const running = (await lab.ps()).filter((node) => node.role === role && node.state === 'running');
   const names = running.map(({ name }) => name);
-  const found = await nameOf(lab, names, wish);
+  const found = await selectName(lab, names, wish);
   if (found !== undefined && names.includes(found)) return found;
   const asked = wish.pick === 'named' ? wish.name : role;
   throw new MedicError('MEDIC_CHAOS_TARGET', `no ${asked} runs; there are ${names.join(', ') || 'none'}`);
 }
 
-async function nameOf(lab: LimiterLab, names: readonly string[], wish: TargetSelector): Promise<string | undefined> {
+async function selectName(lab: LimiterLab, names: readonly string[], wish: TargetSelector): Promise<string | undefined> {
   if (wish.pick === 'named') return wish.name;
-  if (names[0]?.startsWith('redis')) return primaryOf(lab, names);
+  if (names[0]?.startsWith('redis')) return findPrimary(lab, names);
   return names[wish.pick === 'seeded' ? wish.seed % names.length : 0];
 }
 
-async function primaryOf(lab: LimiterLab, names: readonly string[]): Promise<string | undefined> {
+async function findPrimary(lab: LimiterLab, names: readonly string[]): Promise<string | undefined> {
   for (const name of names) if ((await runRedisCommand(lab, name, 'ROLE'))[0] === 'master') return name;
   return undefined;
 }

@@ -21,7 +21,7 @@ export const cpuThrottle = hostFault({
   async plan(lab, wish) {
     const { name: node, pid } = await storeToHit(lab, wish);
     if (pid === null) throw new MedicError('MEDIC_CHAOS_TARGET', `${node} has no process`);
-    const group = groupOf(pid);
+    const group = getCgroupPath(pid);
     return {
       node,
       from: 'beneath',
@@ -52,7 +52,7 @@ export const cpuThrottle = hostFault({
  * Returns the cgroup path for a process. It uses the machine's name from the other cgroup hierarchies, so that lab
  * teardown removes it too.
  */
-function groupOf(pid: number): string {
+function getCgroupPath(pid: number): string {
   const [machine = `share-${pid}`] = /medic-[\da-f]{6}-[\w-]+/.exec(readFileSync(`/proc/${pid}/cgroup`, 'utf8')) ?? [];
   return `${GROUPS}/${machine}`;
 }

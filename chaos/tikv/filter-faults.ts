@@ -30,7 +30,7 @@ export async function pairToHit(lab: TikvLab, wish: TargetSelector): Promise<rea
   throw new MedicError('MEDIC_CHAOS_TARGET', `there is no other store than ${name}`);
 }
 
-const hostOf = (lab: Lab, node: string): string => addressIn(lab, node).host;
+const getNodeHost = (lab: Lab, node: string): string => addressIn(lab, node).host;
 
 const describeConnection = (from: string, to: string, ms: number | null): string =>
   ms === null ? `${from} gets no connection to ${to}` : `${from} reaches ${to} in ${ms.toFixed(1)} ms`;
@@ -43,7 +43,7 @@ export const asymmetricPartition = hostFault({
   rightEnd: { kind: 'repaired', cause: 'packet-filter' },
   async plan(lab, wish) {
     const [node, other] = await pairToHit(lab, wish);
-    return { ...rulesHarm(node, [`INPUT -s ${hostOf(lab.lab, other)} -j DROP`]), pair: [other, node] };
+    return { ...rulesHarm(node, [`INPUT -s ${getNodeHost(lab.lab, other)} -j DROP`]), pair: [other, node] };
   },
   async measure(lab, { pair: [other, node] }): Promise<Measured> {
     const third = lab.topology().stores.find(({ name }) => name !== node && name !== other)?.name ?? other;
@@ -65,7 +65,7 @@ export const networkPartition = hostFault({
   async plan(lab, wish) {
     const [node, other] = await pairToHit(lab, wish);
     const { pd, stores } = lab.lab.topology();
-    const hosts = [...pd, ...stores].map(({ name }) => hostOf(lab.lab, name));
+    const hosts = [...pd, ...stores].map(({ name }) => getNodeHost(lab.lab, name));
     const range = `${hosts[0]}-${hosts.at(-1)}`;
     const rules = [`INPUT -m iprange --src-range ${range} -j DROP`, `OUTPUT -m iprange --dst-range ${range} -j DROP`];
     return { ...rulesHarm(node, rules), pair: [node, other] };

@@ -68,7 +68,7 @@ export function hostFault(fault: HostFault): TikvFault<HostDetail> {
 
     async inject({ lab, target, record }) {
       const planned = await fault.plan(lab, target);
-      const end = hostsOf(lab.lab).runLater(placeOf(planned), planned.undo, LONGEST_S);
+      const end = requireHosts(lab.lab).runLater(getScriptHost(planned), planned.undo, LONGEST_S);
       const injection: Injection<HostDetail> = {
         id: `${name}-${randomUUID().slice(0, 8)}`,
         fault: name,
@@ -79,7 +79,7 @@ export function hostFault(fault: HostFault): TikvFault<HostDetail> {
         detail: { ...planned, end },
       };
       record(injection);
-      await hostsOf(lab.lab).run(placeOf(planned), planned.harm);
+      await requireHosts(lab.lab).run(getScriptHost(planned), planned.harm);
       return injection;
     },
 
@@ -94,19 +94,19 @@ export function hostFault(fault: HostFault): TikvFault<HostDetail> {
     },
 
     async truth(injection) {
-      const lab = await labOf(injection);
+      const lab = await openInjectedLab(injection);
       if (!lab) return 'unknown';
       return (await isLeft(lab, injection.detail)) ? 'present' : 'gone';
     },
 
     async heal(injection): Promise<Healing> {
       const { detail } = injection;
-      const lab = await labOf(injection);
+      const lab = await openInjectedLab(injection);
       if (!lab)
         throw new MedicError('MEDIC_CHAOS_TARGET', 'cannot heal: the lab in which it was injected does not run');
       signalProcess(detail.end, 'SIGTERM');
       const wasLeft = await isLeft(lab, detail);
-      await hostsOf(lab).run(placeOf(detail), detail.undo);
+      await requireHosts(lab).run(getScriptHost(detail), detail.undo);
       return wasLeft
         ? { outcome: 'healed', seen: `${detail.node} is as before` }
         : { outcome: 'nothing-to-do', seen: `nothing of it is left on ${detail.node}` };
@@ -115,21 +115,21 @@ export function hostFault(fault: HostFault): TikvFault<HostDetail> {
 }
 
 const isLeft = async (lab: Lab, harm: HostHarm): Promise<boolean> =>
-  (await hostsOf(lab).run(placeOf(harm), harm.look)).trim() !== '';
+  (await requireHosts(lab).run(getScriptHost(harm), harm.look)).trim() !== '';
 
-const placeOf = ({ node, from }: HostHarm): string | null => (from === 'beneath' ? null : node);
+const getScriptHost = ({ node, from }: HostHarm): string | null => (from === 'beneath' ? null : node);
 
-async function labOf({ labDir, labId }: Injection): Promise<Lab | null> {
+async function openInjectedLab({ labDir, labId }: Injection): Promise<Lab | null> {
   const own = await openTikvLab(labDir).catch(() => null);
   return own?.labId === labId ? own.lab : null;
 }
 
 /** Runs a script on a node's host and returns its output. */
 export async function onHost(lab: Lab, node: string, script: string): Promise<string> {
-  return hostsOf(lab).run(node, script);
+  return requireHosts(lab).run(node, script);
 }
 
-function hostsOf({ hosts }: Lab): LabHosts {
+function requireHosts({ hosts }: Lab): LabHosts {
   if (hosts) return hosts;
   throw new MedicError('MEDIC_CHAOS_TARGET', 'the nodes of this lab have no hosts of their own');
 }

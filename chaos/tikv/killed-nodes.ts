@@ -64,12 +64,12 @@ export function killedNodes({ role, choose, badOption: option, ...fault }: Kille
     },
 
     async confirm(injection) {
-      const seen = await Promise.all(partsOf(injection).map((part) => pollNodeUntil(part, isDown, CONFIRM_MS)));
-      return { confirmed: seen.every(isDown), seen: wordsOf(injection, seen) };
+      const seen = await Promise.all(splitByNode(injection).map((part) => pollNodeUntil(part, isDown, CONFIRM_MS)));
+      return { confirmed: seen.every(isDown), seen: describeNodes(injection, seen) };
     },
 
     async truth(injection) {
-      const seen = await Promise.all(partsOf(injection).map(observeNode));
+      const seen = await Promise.all(splitByNode(injection).map(observeNode));
       if (seen.some(({ process }) => process === 'unknown')) return 'unknown';
       const isOver = seen.every(({ process, port }) => process === 'replaced' && port === 'answers');
       const { lab } = await openTikvLab(injection.labDir);
@@ -82,11 +82,11 @@ export function killedNodes({ role, choose, badOption: option, ...fault }: Kille
 
 const isDown = ({ process, port }: Seen): boolean => process === 'dead' && port === 'refused';
 
-const partsOf = ({ detail, ...rest }: Hit): readonly Injection<NodeProcessDetail>[] =>
+const splitByNode = ({ detail, ...rest }: Hit): readonly Injection<NodeProcessDetail>[] =>
   detail.nodes.map(({ name, detail: part }) => ({ ...rest, target: name, detail: part }));
 
-const wordsOf = (injection: Hit, seen: readonly Seen[]): string =>
-  partsOf(injection)
+const describeNodes = (injection: Hit, seen: readonly Seen[]): string =>
+  splitByNode(injection)
     .map((part, index) => describeNodeObservation(part, seen[index] as Seen))
     .join('; ');
 
@@ -95,7 +95,7 @@ async function heal(injection: Hit): Promise<Healing> {
   const stood = optionStands(lab, injection);
   for (const { name } of injection.detail.nodes) dropOption(lab, name, injection.detail.badOption);
   const parts: Healing[] = [];
-  for (const part of partsOf(injection)) parts.push(await startAgain(part));
+  for (const part of splitByNode(injection)) parts.push(await startAgain(part));
   const isHealed = stood || parts.some(({ outcome }) => outcome === 'healed');
   return { outcome: isHealed ? 'healed' : 'nothing-to-do', seen: parts.map(({ seen }) => seen).join('; ') };
 }

@@ -28,8 +28,8 @@ export const injectionOn = (fault: string, node: NodeReport, { lab, labId }: Tik
   labDir: lab.dir,
   at: new Date().toISOString(),
   detail: {
-    process: processOf(node),
-    probeUrl: probeUrlOf(node),
+    process: getProcessIdentity(node),
+    probeUrl: getProbeUrl(node),
     port: node.role === 'pd' ? 'client port' : 'status port',
   },
 });
@@ -55,22 +55,22 @@ export interface Seen {
 }
 
 export async function observeNode(injection: OnNode): Promise<Seen> {
-  const node = await nodeOf(injection);
-  const port = await portOf(node ? probeUrlOf(node) : injection.detail.probeUrl);
+  const node = await inspectTarget(injection);
+  const port = await probePort(node ? getProbeUrl(node) : injection.detail.probeUrl);
   if (node === undefined) return { process: 'unknown', port };
   // In a crash loop, the process may exit between systemd's report and the process lookup.
   if (node.state === 'exited' || node.pid === null || node.processStart === null) return { process: 'dead', port };
-  const now = processOf(node);
-  return { process: isSame(now, injection.detail.process) ? stateOf(now) : 'replaced', port };
+  const now = getProcessIdentity(node);
+  return { process: isSame(now, injection.detail.process) ? readProcessState(now) : 'replaced', port };
 }
 
 /** Reads a process's state from the kernel, because labd notices an exit slightly later. */
-function stateOf(process: ProcessIdentity): 'running' | 'stopped' | 'dead' {
+function readProcessState(process: ProcessIdentity): 'running' | 'stopped' | 'dead' {
   if (!isAlive(process)) return 'dead';
   return lookAtProcess(process.pid)?.state === 'T' ? 'stopped' : 'running';
 }
 
-async function nodeOf({ labDir, labId, target }: OnNode): Promise<NodeReport | undefined> {
+async function inspectTarget({ labDir, labId, target }: OnNode): Promise<NodeReport | undefined> {
   try {
     const own = await openTikvLab(labDir);
     return own.labId === labId ? await own.lab.inspect(target) : undefined;
@@ -82,7 +82,7 @@ async function nodeOf({ labDir, labId, target }: OnNode): Promise<NodeReport | u
 
 const PROBE_MS = 1_000;
 
-async function portOf(url: string): Promise<Seen['port']> {
+async function probePort(url: string): Promise<Seen['port']> {
   try {
     const { ok } = await fetch(url, { signal: AbortSignal.timeout(PROBE_MS) });
     return ok ? 'answers' : 'silent';
@@ -91,10 +91,10 @@ async function portOf(url: string): Promise<Seen['port']> {
   }
 }
 
-const probeUrlOf = ({ role, clientUrl, statusAddress }: NodeReport): string =>
+const getProbeUrl = ({ role, clientUrl, statusAddress }: NodeReport): string =>
   role === 'pd' ? `${clientUrl}/health` : `http://${statusAddress}/status`;
 
-function processOf({ name, pid, processStart }: NodeReport): ProcessIdentity {
+function getProcessIdentity({ name, pid, processStart }: NodeReport): ProcessIdentity {
   if (pid !== null && processStart !== null) return { pid, start: processStart };
   throw new MedicError('MEDIC_CHAOS_TARGET', `labd does not name the process of ${name}`);
 }

@@ -13,7 +13,7 @@ const REQUEST_MS = 2_000;
  *
  * @throws MedicError `MEDIC_CHAOS_TARGET` if no PD member answers every query.
  */
-export async function snapshotOf(lab: Lab): Promise<string> {
+export async function takeTikvSnapshot(lab: Lab): Promise<string> {
   const nodes = await lab.ps();
   const hosts = lab.hosts ? await Promise.all(nodes.map(({ name }) => onHost(lab, name, HOST_STATE))) : [];
   const asked = Object.entries(FACTS);

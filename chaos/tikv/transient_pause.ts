@@ -20,7 +20,7 @@ export const transientPause: TikvFault<NodeProcessDetail> = {
       target,
       record: (begun) => {
         record(renamed(begun));
-        goOnAfter(begun, secondsOf(target));
+        goOnAfter(begun, getPauseSeconds(target));
       },
     });
     return renamed(injection);
@@ -32,7 +32,7 @@ function renamed(injection: Injection<NodeProcessDetail>): Injection<NodeProcess
   return { ...injection, fault: name, id: injection.id.replace(processPause.name, name) };
 }
 
-const secondsOf = (wish: TargetSelector): number =>
+const getPauseSeconds = (wish: TargetSelector): number =>
   wish.pick === 'seeded' ? LEAST_SECONDS + (Math.abs(wish.seed) % KINDS) : SECONDS;
 
 /**

@@ -1,4 +1,4 @@
-import { jsonOf } from '../domain/text/json.js';
+import { parseJsonOrUndefined } from '../domain/text/json.js';
 import { readCommits } from './ci-health/commits.js';
 import { readLog } from './ci-health/log.js';
 import { readWorkflowRuns } from './ci-health/workflow-runs.js';
@@ -34,7 +34,7 @@ function isSeries(text: string, json: unknown): boolean {
 }
 
 /** Detects the format of a file. Returns `null` if no agent can read it. */
-export function formatOf(file: Material): string | null {
-  const json = jsonOf(file.text);
+export function detectFormat(file: Material): string | null {
+  const json = parseJsonOrUndefined(file.text);
   return FORMATS.find(([, is]) => is(file, json))?.[0] ?? null;
 }

@@ -1,4 +1,4 @@
-import { jsonOf } from '../domain/text/json.js';
+import { parseJsonOrUndefined } from '../domain/text/json.js';
 
 /** One input file or message for an agent, as text. */
 export interface Material {
@@ -9,11 +9,11 @@ export interface Material {
 
 /** Parses JSON that may be surrounded by warnings, as when a program's stdout and stderr go to the same file. */
 export function jsonWithin(text: string): unknown {
-  const whole = jsonOf(text);
+  const whole = parseJsonOrUndefined(text);
   if (whole !== undefined) return whole;
   const from = text.search(/^[{[]/m);
   const to = Math.max(text.lastIndexOf('\n}'), text.lastIndexOf('\n]'));
-  return from < 0 || to < from ? undefined : jsonOf(text.slice(from, to + 2));
+  return from < 0 || to < from ? undefined : parseJsonOrUndefined(text.slice(from, to + 2));
 }
 
 /**

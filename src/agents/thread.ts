@@ -1,7 +1,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { bounded } from '../domain/agents/agent-report.js';
 import { unpack } from './material.js';
-import { toolsOf } from './tools.js';
+import { getAgentAnalyzer } from './tools.js';
 
 /** Input for the worker thread, which posts its report and exits. */
 export interface ThreadData {
@@ -13,6 +13,6 @@ export interface ThreadData {
 }
 
 const { agent, packed, now } = workerData as ThreadData;
-const tools = toolsOf(agent);
+const tools = getAgentAnalyzer(agent);
 if (!tools) throw new Error(`${agent} has no tools to examine files with`);
 parentPort?.postMessage(bounded(tools(unpack(packed), { now })));

@@ -21,4 +21,4 @@ const TOOLS: Readonly<Record<string, Examine>> = {
 };
 
 /** Returns an agent's analysis function, or `undefined` if the agent works on services through tickets. */
-export const toolsOf = (agent: string): Examine | undefined => (Object.hasOwn(TOOLS, agent) ? TOOLS[agent] : undefined);
+export const getAgentAnalyzer = (agent: string): Examine | undefined => (Object.hasOwn(TOOLS, agent) ? TOOLS[agent] : undefined);

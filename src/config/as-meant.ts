@@ -1,6 +1,6 @@
 import type * as z from 'zod';
 import { spaces } from './odd-blanks.js';
-import { switchOf } from './switch.js';
+import { parseBoolean } from './switch.js';
 import { dotted, type YamlPath, type YamlSource } from './yaml-source.js';
 
 /**
@@ -65,7 +65,7 @@ function asMeant(issue: z.core.$ZodIssue, written: string | undefined): { value:
 
 function asOther(text: string, due: readonly string[]): { value: unknown } | null {
   if (due.includes('number') && NUMBER.test(text)) return { value: Number(text) };
-  const value = due.includes('boolean') ? switchOf(text) : undefined;
+  const value = due.includes('boolean') ? parseBoolean(text) : undefined;
   return value === undefined ? null : { value };
 }
 

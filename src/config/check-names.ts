@@ -78,11 +78,11 @@ const meantBy = (name: string, known: readonly string[]): string | undefined =>
  */
 function isSlip(name: string, other: string): boolean {
   if (name.replace(/\D/g, '') !== other.replace(/\D/g, '')) return false;
-  const [words, others] = [wordsOf(name), wordsOf(other)];
+  const [words, others] = [splitWords(name), splitWords(other)];
   if (words.length !== others.length) return editDistance(words.join(''), others.join('')) <= 1;
   return words.every((word, at) => isNear(word, others[at] ?? ''));
 }
 
-const wordsOf = (name: string): string[] => name.toLowerCase().split(/[^a-z0-9]+/);
+const splitWords = (name: string): string[] => name.toLowerCase().split(/[^a-z0-9]+/);
 
 const isNear = (a: string, b: string): boolean => editDistance(a, b) <= Math.floor(Math.max(a.length, b.length) / 3);

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import * as z from 'zod';
 import { MedicError } from '../domain/errors.js';
 import { quote } from '../host/quote.js';
-import { publicKeyOf } from '../policy/signature.js';
+import { formatPublicKey } from '../policy/signature.js';
 import { PERSON_NAME } from './people.js';
 
 /** A signer's name and key pair. */
@@ -46,7 +46,7 @@ export const usualIdentityFile = (env: Readonly<Record<string, string | undefine
  */
 export async function createIdentity({ path, name }: { path: string; name: string }): Promise<Identity> {
   const { privateKey: key } = generateKeyPairSync('ed25519');
-  const identity: Identity = { name, publicKey: publicKeyOf(key), key };
+  const identity: Identity = { name, publicKey: formatPublicKey(key), key };
   const privateKey = key.export({ type: 'pkcs8', format: 'pem' }).toString();
   const text = JSON.stringify({ version: 1, name, publicKey: identity.publicKey, privateKey }, null, 2);
   try {
@@ -83,8 +83,8 @@ export async function readIdentity(path: string): Promise<Identity | null> {
   const written = Written.safeParse(parsed(text));
   if (!written.success) return refuse(path, 'it is no identity');
   const { name, publicKey, privateKey } = written.data;
-  const key = keyOf(privateKey);
-  if (!key || publicKeyOf(key) !== publicKey) return refuse(path, 'its two keys do not belong together');
+  const key = parsePrivateKey(privateKey);
+  if (!key || formatPublicKey(key) !== publicKey) return refuse(path, 'its two keys do not belong together');
   return { name, publicKey, key };
 }
 
@@ -109,7 +109,7 @@ function parsed(text: string): unknown {
   }
 }
 
-function keyOf(pem: string): KeyObject | null {
+function parsePrivateKey(pem: string): KeyObject | null {
   try {
     const key = createPrivateKey(pem);
     return key.asymmetricKeyType === 'ed25519' ? key : null;

@@ -7,9 +7,9 @@ interface ToolsLookupConfig {
 }
 
 /** Returns the Prometheus for a subject: its own, or else the global one. */
-export const prometheusOf = ({ tools, subjects }: ToolsLookupConfig, subject: string | undefined): WebTool | undefined =>
+export const getSubjectPrometheus = ({ tools, subjects }: ToolsLookupConfig, subject: string | undefined): WebTool | undefined =>
   subjects.find(({ name }) => name === subject)?.tools?.prometheus ?? tools?.prometheus;
 
 /** Returns the deploy rules that have a Prometheus to measure them. */
 export const measuredDeploys = (config: ToolsLookupConfig & { readonly deploys?: readonly DeployRule[] }): readonly DeployRule[] =>
-  (config.deploys ?? []).filter(({ subject }) => prometheusOf(config, subject) !== undefined);
+  (config.deploys ?? []).filter(({ subject }) => getSubjectPrometheus(config, subject) !== undefined);

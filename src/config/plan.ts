@@ -27,7 +27,7 @@ const Step = z
   .describe('a step')
   .superRefine((step, context) => {
     const say = (message: string) => context.addIssue({ code: 'custom', message, input: undefined, path: ['action'] });
-    if (waysOf(step).length !== 1) context.addIssue({ code: 'custom', message: WAYS, input: step });
+    if (listExecutionMethods(step).length !== 1) context.addIssue({ code: 'custom', message: WAYS, input: step });
     else if (step.action === undefined && step.describe === undefined)
       context.addIssue({ code: 'custom', message: DESCRIBE, input: step });
     else if (step.action !== undefined && (step.describe ?? step.undo) !== undefined)
@@ -55,7 +55,7 @@ export function parsePlan(text: YamlText): WrittenPlan {
 }
 
 /** Returns the execution methods (action, command or API call) that a step fully specifies. */
-function waysOf({ action, host, command, api, method, path }: Omit<Written, 'target'>): string[] {
+function listExecutionMethods({ action, host, command, api, method, path }: Omit<Written, 'target'>): string[] {
   const parts = [[action], [host, command], [api, method, path]];
   return parts.flatMap((way) => (way.every((part) => part !== undefined) ? [String(way[0])] : []));
 }

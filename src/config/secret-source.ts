@@ -22,13 +22,13 @@ export async function readSecret(
   { env, file }: SecretSource,
   environment: Readonly<Record<string, string | undefined>>,
 ): Promise<string> {
-  const found = env === undefined ? await textOf(file ?? '') : environment[env];
+  const found = env === undefined ? await tryReadText(file ?? '') : environment[env];
   const secret = found?.trim();
   if (secret) return secret;
   throw new MedicError('MEDIC_SECRET_MISSING', env === undefined ? `the file ${file}` : `the variable ${env}`);
 }
 
-async function textOf(path: string): Promise<string | undefined> {
+async function tryReadText(path: string): Promise<string | undefined> {
   try {
     return decodeText(await readFile(path));
   } catch {

@@ -6,4 +6,4 @@ const BOOLEAN_VALUES: Readonly<Record<string, boolean>> = {
 /**
  * Parses the booleans that YAML 1.1 and most ops tools accept, ignoring case. Returns `undefined` for anything else.
  */
-export const switchOf = (text: string): boolean | undefined => BOOLEAN_VALUES[text.trim().toLowerCase()];
+export const parseBoolean = (text: string): boolean | undefined => BOOLEAN_VALUES[text.trim().toLowerCase()];

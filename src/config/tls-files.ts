@@ -26,16 +26,16 @@ export async function readTls(
 ): Promise<TlsTexts> {
   const read = (source: SecretSource | undefined) => (source ? readSecret(source, env) : undefined);
   const [ca, cert, key] = await Promise.all([read(sources.ca), read(sources.cert), read(sources.key)]);
-  if (ca !== undefined) certificateIn(ca, placeOf(sources.ca), 'the certificate of the CA');
+  if (ca !== undefined) certificateIn(ca, describeSource(sources.ca), 'the certificate of the CA');
   if (cert !== undefined && key !== undefined) {
-    const own = certificateIn(cert, placeOf(sources.cert), 'a certificate');
-    if (!own.checkPrivateKey(keyIn(key, placeOf(sources.key))))
-      refuse(placeOf(sources.key), `is the key of another certificate than ${placeOf(sources.cert)}`);
+    const own = certificateIn(cert, describeSource(sources.cert), 'a certificate');
+    if (!own.checkPrivateKey(keyIn(key, describeSource(sources.key))))
+      refuse(describeSource(sources.key), `is the key of another certificate than ${describeSource(sources.cert)}`);
   }
   return { ca, cert, key };
 }
 
-const placeOf = ({ env, file }: SecretSource = {}): string => file ?? `the variable ${env}`;
+const describeSource = ({ env, file }: SecretSource = {}): string => file ?? `the variable ${env}`;
 
 function certificateIn(text: string, place: string, due: string): X509Certificate {
   const pem = CERTIFICATE.exec(text)?.[0];

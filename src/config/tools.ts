@@ -9,7 +9,7 @@ const ADDRESS = 'must be an address like `http://10.0.1.9:9090`';
 const Address = z.string().refine(isPlace, { error: ADDRESS });
 
 /** Settings common to all HTTP servers. `see` is the address to open in a browser, if it differs from `url`. */
-const webOf = (what: string) => ({
+const buildWebToolFields = (what: string) => ({
   url: Address,
   see: Address.optional(),
   token: SecretSource.optional(),
@@ -18,7 +18,7 @@ const webOf = (what: string) => ({
   tls: tlsSettings(what).optional(),
 });
 
-const Web = z.strictObject(webOf('a server'));
+const Web = z.strictObject(buildWebToolFields('a server'));
 
 /** A server that is queried over HTTP. */
 export type WebTool = z.infer<typeof Web>;
@@ -34,7 +34,7 @@ function checkAccess({ url, token, user, password }: WebTool, context: z.Refinem
 
 const Loki = z
   .strictObject({
-    ...webOf('a Loki'),
+    ...buildWebToolFields('a Loki'),
     /** Sent as `X-Scope-OrgID` to a multi-tenant Loki. */
     tenant: z.string().min(1).max(150).optional(),
     /** LogQL queries to run at the start of each ticket. */
@@ -45,7 +45,7 @@ const Loki = z
 
 export type LokiTool = z.infer<typeof Loki>;
 
-const web = (what: string) => z.strictObject(webOf(what)).superRefine(checkAccess).describe(what);
+const web = (what: string) => z.strictObject(buildWebToolFields(what)).superRefine(checkAccess).describe(what);
 
 /** Additional data sources for a service. All are optional. */
 export const Tools = z

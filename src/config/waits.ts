@@ -28,7 +28,7 @@ export interface WaitsConfig {
 }
 
 /** Converts a file's wait settings, including only those that it sets. */
-export function waitsOf(waits: z.infer<typeof Waits> | undefined): WaitsConfig {
+export function toWaitsConfig(waits: z.infer<typeof Waits> | undefined): WaitsConfig {
   const { remindAfter, expireAfter, gateRetry, gateGiveUp, escalation = [] } = waits ?? {};
   const set = { remindMs: remindAfter, expireMs: expireAfter, gateRetryMs: gateRetry, gateGiveUpMs: gateGiveUp };
   const chain = escalation.map(({ after, tell }) => ({ afterMs: after, tell }));

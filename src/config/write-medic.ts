@@ -34,7 +34,7 @@ export function writeMedic({ name, type, sketch }: { name: string; type: string;
 
 function hostLines({ hosts }: Sketch): string[] {
   if (hosts.length === 0) return [];
-  const names = namesOf(hosts.map(({ address }) => address));
+  const names = deriveHostNames(hosts.map(({ address }) => address));
   return [
     '    # Members are called by these names. With `transport: ssh` tickets ask a host about its processes; `./medic doctor` tells',
     '    # what it lets Medic read. No transport is needed to observe.',
@@ -60,7 +60,7 @@ export function shortName(word: string, prefix: string): string {
 }
 
 /** Derives initial host names from addresses, adding a number to duplicates. Users can rename them. */
-function namesOf(addresses: readonly string[]): string[] {
+function deriveHostNames(addresses: readonly string[]): string[] {
   const names = new Set<string>();
   for (const address of addresses) {
     const word = shortName(`h-${address}`, 'h');

@@ -59,10 +59,10 @@ export function parseYaml<S extends z.ZodType>(text: YamlText, schema: S): z.out
     schema.safeParse(value, { reportInput: true, error: (issue) => phrase(issue, mappings) }),
   );
   if ('data' in result) return result.data;
-  throw refuse(text.path, complaintsOf(result.issues, source, mappings));
+  throw refuse(text.path, toConfigIssues(result.issues, source, mappings));
 }
 
-function complaintsOf(
+function toConfigIssues(
   issues: readonly z.core.$ZodIssue[],
   source: YamlSource,
   mappings: Map<string, Mapping>,

@@ -49,8 +49,8 @@ export function parseYamlSource({ path, text: given, firstLine = 1 }: YamlText):
       const node = document.getIn(where, true);
       return isScalar(node) ? node.source : undefined;
     },
-    positionOf: (where) => at(offsetOf(document, where)),
-    positionOfKey: (where, key) => at(offsetOfKey(document, where, key) ?? offsetOf(document, where)),
+    positionOf: (where) => at(getValueOffset(document, where)),
+    positionOfKey: (where, key) => at(offsetOfKey(document, where, key) ?? getValueOffset(document, where)),
   };
 }
 
@@ -124,11 +124,11 @@ function plain(document: Document.Parsed, path: string, at: (offset: number) => 
   }
 }
 
-function offsetOf(document: Document.Parsed, path: YamlPath): number {
+function getValueOffset(document: Document.Parsed, path: YamlPath): number {
   const node = path.length === 0 ? document.contents : document.getIn(path, true);
   const offset = isNode(node) ? node.range?.[0] : undefined;
   if (offset !== undefined) return offset;
-  return path.length === 0 ? 0 : offsetOf(document, path.slice(0, -1));
+  return path.length === 0 ? 0 : getValueOffset(document, path.slice(0, -1));
 }
 
 function offsetOfKey(document: Document.Parsed, path: YamlPath, key: string): number | undefined {

@@ -24,8 +24,8 @@ export async function check(
   try {
     return ok(name, await look());
   } catch (error) {
-    return { check: name, state: bad, seen: wordsOf(error) };
+    return { check: name, state: bad, seen: formatFindingError(error) };
   }
 }
 
-export const wordsOf = (error: unknown): string => (error instanceof MedicError ? errorLine(error) : String(error));
+export const formatFindingError = (error: unknown): string => (error instanceof MedicError ? errorLine(error) : String(error));

@@ -28,11 +28,11 @@ export const instant = (epochMs: number): Instant => new Date(epochMs).toISOStri
 export const between = (from: Instant, to: Instant): number => Date.parse(to) - Date.parse(from);
 
 /** Returns a ticket's subject, such as `tikv` for `tikv/42`. */
-export const subjectOf = (ticket: TicketId): string => ticket.slice(0, ticket.lastIndexOf('/'));
+export const getTicketSubject = (ticket: TicketId): string => ticket.slice(0, ticket.lastIndexOf('/'));
 
 /** Returns the subject that an action applies to, which may differ from the ticket's own. */
 export const actsOn = ({ ticket, subject }: { readonly ticket: TicketId; readonly subject?: string }): string =>
-  subject ?? subjectOf(ticket);
+  subject ?? getTicketSubject(ticket);
 
 /** The workflow id of a ticket. */
 export const ticketWorkflowId = (ticket: TicketId): string => `ticket/${ticket}`;

@@ -9,7 +9,7 @@ import type { TimelineEvent } from '../domain/ticket/trail.js';
 import { inTurns } from '../util/in-turns.js';
 import type { ArchiveRecord } from './archive-record.js';
 import { closedRecordsIn } from './closed-records.js';
-import { objectsOf } from './home.js';
+import { openHomeStore } from './home.js';
 import type { Objects } from './objects.js';
 
 /**
@@ -80,24 +80,24 @@ const EARLIER = `${TICKETS}/earlier`;
  * Creates an archive that stores `tickets/<subject>-<n>.json` (the full record) and `<subject>-<n>.md` (the report).
  */
 export function createArchive({ home }: { readonly home: string }): Archive {
-  const objects = objectsOf(home);
+  const objects = openHomeStore(home);
 
   async function keepEarlier(before: ArchiveRecord): Promise<void> {
     const { id } = before.ticket;
     const earlier = earlierName(before);
     // Links take no space, and leave the old record readable until the new one is completely written.
-    await objects.link(`${nameOf(id)}.md`, `${earlier}.md`);
-    await objects.link(recordOf(id), `${earlier}.json`);
+    await objects.link(`${getObjectName(id)}.md`, `${earlier}.md`);
+    await objects.link(getRecordName(id), `${earlier}.json`);
   }
 
   async function save(archived: ArchivedTicket): Promise<string> {
     const { id } = archived.ticket;
-    const report = objects.placeOf(`${nameOf(id)}.md`);
-    const before = await readRecord(objects, recordOf(id));
+    const report = objects.placeOf(`${getObjectName(id)}.md`);
+    const before = await readRecord(objects, getRecordName(id));
     const isSameRun = before?.run === archived.run;
     if (before && isSameRun && isClosed(before.phase) && !isClosed(archived.phase)) return report;
     if (before && !isSameRun) await keepEarlier(before);
-    await write(nameOf(id), archived);
+    await write(getObjectName(id), archived);
     return report;
   }
 
@@ -111,7 +111,7 @@ export function createArchive({ home }: { readonly home: string }): Archive {
     const prefix = `${plainName(id)}.`;
     const names = (await objects.list(EARLIER)).filter((name) => name.startsWith(prefix) && name.endsWith('.json'));
     const newestFirst = names.sort().reverse();
-    for (const name of [recordOf(id), ...newestFirst.map((name) => `${EARLIER}/${name}`)]) {
+    for (const name of [getRecordName(id), ...newestFirst.map((name) => `${EARLIER}/${name}`)]) {
       const record = await readRecord(objects, name);
       if (record?.run === run) return unpack(objects.placeOf(name), record);
     }
@@ -121,7 +121,7 @@ export function createArchive({ home }: { readonly home: string }): Archive {
   const oneByOne = inTurns(1);
   const turns = inTurns(READS_AT_ONCE);
   const remembered = closedRecordsIn(objects);
-  const allIds = async () => (await objects.list(TICKETS)).flatMap(idOf);
+  const allIds = async () => (await objects.list(TICKETS)).flatMap(parseIdFromFileName);
   const ids = async () => inOrder(await allIds());
 
   return {
@@ -132,7 +132,7 @@ export function createArchive({ home }: { readonly home: string }): Archive {
     async saveEarlier(archived) {
       const { ticket, run } = archived;
       // If the ticket was imported while open, this run is its current record and may have progressed since.
-      const isPresent = run !== undefined && (await readRecord(objects, recordOf(ticket.id)))?.run === run;
+      const isPresent = run !== undefined && (await readRecord(objects, getRecordName(ticket.id)))?.run === run;
       if (isPresent) return void (await oneByOne(() => save(archived)));
       if (run !== undefined && (await historyOf(ticket.id, run)) !== null) return;
       await write(earlierName(archived), archived);
@@ -140,7 +140,7 @@ export function createArchive({ home }: { readonly home: string }): Archive {
 
     async load(id) {
       if (!parseTicketId(id)) return null;
-      const name = recordOf(id);
+      const name = getRecordName(id);
       const record = await readRecord(objects, name);
       return record && { ...summary(record), history: await unpack(objects.placeOf(name), record) };
     },
@@ -150,7 +150,7 @@ export function createArchive({ home }: { readonly home: string }): Archive {
     ids,
 
     async list() {
-      const read = async (id: TicketId) => turns(async () => readRecord(objects, recordOf(id)));
+      const read = async (id: TicketId) => turns(async () => readRecord(objects, getRecordName(id)));
       const records = await Promise.all(
         (await ids()).map(async (id) => read(id).then((found) => found && summary(found))),
       );
@@ -168,7 +168,7 @@ export function createArchive({ home }: { readonly home: string }): Archive {
       const isRemembered = (id: TicketId) => closed.get(id) === (before.get(plainName(id)) ?? '');
       const ended: TicketId[] = [];
       const readOpen = async (id: TicketId): Promise<ArchivedSummary[]> => {
-        const record = await readRecord(objects, recordOf(id));
+        const record = await readRecord(objects, getRecordName(id));
         if (record && !isClosed(record.phase)) return [summary(record)];
         // A record is linked into `earlier/` before another run replaces it, so do not cache it as closed once that
         // link exists.
@@ -194,9 +194,9 @@ export function createArchive({ home }: { readonly home: string }): Archive {
 const plainName = (id: TicketId): string => id.replace('/', '-');
 
 /** Returns the object name without a file extension. */
-const nameOf = (id: TicketId): string => `${TICKETS}/${plainName(id)}`;
+const getObjectName = (id: TicketId): string => `${TICKETS}/${plainName(id)}`;
 
-const recordOf = (id: TicketId): string => `${nameOf(id)}.json`;
+const getRecordName = (id: TicketId): string => `${getObjectName(id)}.json`;
 
 const earlierName = ({ ticket, closedAt }: Pick<ArchiveRecord, 'ticket' | 'closedAt'>): string =>
   `${EARLIER}/${plainName(ticket.id)}.${closedAt.replaceAll(':', '')}`;
@@ -237,7 +237,7 @@ const lastOfEach = (earlier: readonly string[]): ReadonlyMap<string, string> =>
 /**
  * Parses a ticket ID from a file name. The number follows the last hyphen, because subject names may contain hyphens.
  */
-function idOf(name: string): TicketId[] {
+function parseIdFromFileName(name: string): TicketId[] {
   const match = /^([a-z][a-z0-9-]*)-([1-9][0-9]*)\.json$/.exec(name);
   return match?.[1] && match[2] ? [ticketId(match[1], Number(match[2]))] : [];
 }

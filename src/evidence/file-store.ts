@@ -1,40 +1,40 @@
 import { createHash } from 'node:crypto';
 import { MedicError } from '../domain/errors.js';
-import { objectsOf } from './home.js';
+import { openHomeStore } from './home.js';
 import type { EvidenceStore } from './store.js';
 
 /** Creates a store that saves each body as a separate object named by its SHA-256: `evidence/ab/cdef...`. */
 export function createFileStore({ home }: { readonly home: string }): EvidenceStore {
-  const objects = objectsOf(home);
+  const objects = openHomeStore(home);
 
   return {
     async put(body) {
       const content = Buffer.from(body);
       const sha256 = hash(content);
-      const name = nameOf(sha256);
+      const name = getObjectName(sha256);
       // Compare contents, so that storing a body again repairs a corrupted copy.
       if (!(await objects.read(name))?.equals(content)) await objects.write(name, content);
       return { sha256, bytes: content.length };
     },
 
     async get(sha256) {
-      const content = isHash(sha256) ? await objects.read(nameOf(sha256)) : null;
+      const content = isHash(sha256) ? await objects.read(getObjectName(sha256)) : null;
       if (!content)
         throw new MedicError('MEDIC_EVIDENCE_MISSING', `no evidence ${sha256} in ${objects.placeOf('evidence')}`);
       const found = hash(content);
       if (found !== sha256)
         throw new MedicError(
           'MEDIC_EVIDENCE_CORRUPT',
-          `${objects.placeOf(nameOf(sha256))} holds ${content.length} bytes with hash ${found}`,
+          `${objects.placeOf(getObjectName(sha256))} holds ${content.length} bytes with hash ${found}`,
         );
       return content.toString('utf8');
     },
 
-    has: async (sha256) => isHash(sha256) && (await objects.has(nameOf(sha256))),
+    has: async (sha256) => isHash(sha256) && (await objects.has(getObjectName(sha256))),
   };
 }
 
-const nameOf = (sha256: string): string => `evidence/${sha256.slice(0, 2)}/${sha256.slice(2)}`;
+const getObjectName = (sha256: string): string => `evidence/${sha256.slice(0, 2)}/${sha256.slice(2)}`;
 
 const hash = (content: Buffer): string => createHash('sha256').update(content).digest('hex');
 

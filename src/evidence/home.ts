@@ -3,14 +3,14 @@ import { isAbsolute, join } from 'node:path';
 import { MedicError } from '../domain/errors.js';
 import { openFolder } from './folder.js';
 import type { Objects } from './objects.js';
-import { bucketOf, openBucket } from './s3.js';
+import { parseBucketUrl, openBucket } from './s3.js';
 
 /**
  * Opens the object store of a home directory: either the directory itself or the store that it shares with other
  * workers.
  */
-export function objectsOf(home: string): Objects {
-  const shared = sharedStoreOf(home);
+export function openHomeStore(home: string): Objects {
+  const shared = getSharedStoreLocation(home);
   return shared === null ? openFolder(home) : openStore(shared);
 }
 
@@ -18,7 +18,7 @@ export function objectsOf(home: string): Objects {
 export const STORE_FILE = 'store';
 
 /** Returns the location of the shared store, or `null` if the home directory does not use one. */
-export function sharedStoreOf(home: string): string | null {
+export function getSharedStoreLocation(home: string): string | null {
   try {
     return readFileSync(join(home, STORE_FILE), 'utf8').trim();
   } catch {
@@ -29,7 +29,7 @@ export function sharedStoreOf(home: string): string | null {
 /** Opens a bucket, or a folder that all workers see at the same path. Throws `MEDIC_WORKER_SETUP`. */
 export function openStore(place: string): Objects {
   if (isAbsolute(place)) return openFolder(place);
-  const bucket = bucketOf(place, process.env);
+  const bucket = parseBucketUrl(place, process.env);
   if (bucket) return openBucket(bucket, process.env);
   throw new MedicError('MEDIC_WORKER_SETUP', `\`${place}\` is neither an absolute folder nor \`s3://bucket/prefix\``);
 }

@@ -23,7 +23,7 @@ export interface Bucket {
  * is not an S3 URL. Omitted values come from AWS_ENDPOINT_URL and AWS_REGION, as in other tools, and otherwise from the
  * AWS defaults.
  */
-export function bucketOf(text: string, env: Env): Bucket | null {
+export function parseBucketUrl(text: string, env: Env): Bucket | null {
   const url = URL.canParse(text) ? new URL(text) : null;
   if (url?.protocol !== 's3:' || url.hostname === '') return null;
   const folder = decodeURIComponent(url.pathname).replace(/^\/+|\/+$/g, '');
@@ -53,7 +53,7 @@ export function openBucket({ bucket, prefix, endpoint, region, pageSize }: Bucke
   async function ask(name: string, { path = pathOf(name), answers, ...request }: S3Request): Promise<Answer> {
     const url = `${endpoint}/${bucket}/${path}`;
     const answer = await insist(() => send(url, request)).catch((error: Error) => {
-      throw error instanceof MedicError ? error : unreachable(placeOf(name), causeOf(error));
+      throw error instanceof MedicError ? error : unreachable(placeOf(name), getCauseMessage(error));
     });
     if (answers.includes(answer.status)) return answer;
     throw refused(placeOf(name), answer);
@@ -95,9 +95,9 @@ export function openBucket({ bucket, prefix, endpoint, region, pageSize }: Bucke
         const path: string = `?${new URLSearchParams({ ...query, ...rest })}`;
         const text = String((await ask(folder, { path, answers: [200] })).body);
         names.push(
-          ...textsOf(text, 'Key').map((key) => decodeURIComponent(key.replaceAll('+', ' ')).slice(below.length)),
+          ...extractXmlTexts(text, 'Key').map((key) => decodeURIComponent(key.replaceAll('+', ' ')).slice(below.length)),
         );
-        page = textsOf(text, 'NextContinuationToken')[0];
+        page = extractXmlTexts(text, 'NextContinuationToken')[0];
       }
       return names.filter((name) => name !== '');
     },
@@ -150,14 +150,14 @@ function keysIn({ AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN }:
 }
 
 /** Returns the text of all XML elements that have this name and contain only text. */
-const textsOf = (xml: string, element: string): string[] =>
+const extractXmlTexts = (xml: string, element: string): string[] =>
   [...xml.matchAll(new RegExp(`<${element}>([^<]*)</${element}>`, 'g'))].map(([, text = '']) => text);
 
 /** HTTP status for a store that is out of space. */
 const NO_SPACE = 507;
 
 function refused(place: string, { status, body }: Answer): MedicError {
-  const words = ['Code', 'Message'].flatMap((element) => textsOf(String(body), element));
+  const words = ['Code', 'Message'].flatMap((element) => extractXmlTexts(String(body), element));
   const why = [`HTTP ${status}`, ...words].join(', ');
   if (status !== NO_SPACE) return unreachable(place, why);
   return new MedicError('MEDIC_DISK_FULL', `${place} could not be written: no space is left (${why})`);
@@ -166,4 +166,4 @@ function refused(place: string, { status, body }: Answer): MedicError {
 const unreachable = (place: string, why: string): MedicError =>
   new MedicError('MEDIC_STORE_UNREACHABLE', `${place}: ${oneLine(why, 300)}`);
 
-const causeOf = ({ message, cause }: Error): string => (cause as Error | undefined)?.message || message;
+const getCauseMessage = ({ message, cause }: Error): string => (cause as Error | undefined)?.message || message;

@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import { appendFile, mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { monthBefore, monthOf } from '../domain/budget/budget-books.js';
+import { monthBefore, getMonthKey } from '../domain/budget/budget-books.js';
 import type { Reservation, Settlement } from '../domain/budget/reservation.js';
 import type { Instant } from '../domain/ids.js';
 import { inTurns } from '../util/in-turns.js';
-import { objectsOf, sharedStoreOf } from './home.js';
+import { openHomeStore, getSharedStoreLocation } from './home.js';
 import type { Objects } from './objects.js';
 import { sayingFull } from './write-atomically.js';
 
@@ -27,7 +27,7 @@ export interface SpendingJournal {
 
 /** Creates the spending journal, which is common to all workers that share this home directory's store. */
 export const createSpendingJournal = ({ home }: { readonly home: string }): SpendingJournal =>
-  sharedStoreOf(home) === null ? journalInLines(home) : journalInObjects(objectsOf(home));
+  getSharedStoreLocation(home) === null ? journalInLines(home) : journalInObjects(openHomeStore(home));
 
 /** Stores each entry as its own `spending/2026-11/<time>-<random>.json`, because objects cannot be appended to. */
 function journalInObjects(objects: Objects): SpendingJournal {
@@ -35,9 +35,9 @@ function journalInObjects(objects: Objects): SpendingJournal {
   const folderOf = (month: string) => `spending/${month}`;
   return {
     write: (spending) =>
-      objects.write(`${folderOf(monthOf(spending.at))}/${spending.at}-${randomUUID()}.json`, JSON.stringify(spending)),
+      objects.write(`${folderOf(getMonthKey(spending.at))}/${spending.at}-${randomUUID()}.json`, JSON.stringify(spending)),
     async read(now) {
-      const month = monthOf(now);
+      const month = getMonthKey(now);
       const folders = [monthBefore(month), month].map(folderOf);
       const names = await Promise.all(
         folders.map(async (folder) => (await objects.list(folder)).sort().map((name) => `${folder}/${name}`)),
@@ -60,16 +60,16 @@ function journalInLines(home: string): SpendingJournal {
 
   return {
     async write(spending) {
-      const file = fileOf(monthOf(spending.at));
+      const file = fileOf(getMonthKey(spending.at));
       await sayingFull(file, async () => {
         await mkdir(folder, { recursive: true, mode: 0o700 });
         await appendFile(file, `${await lineBreak(file)}${JSON.stringify(spending)}\n`, { mode: 0o600, flush: true });
       });
     },
     async read(now) {
-      const month = monthOf(now);
+      const month = getMonthKey(now);
       const months = [monthBefore(month), month];
-      const texts = await Promise.all(months.map((month) => textOf(fileOf(month))));
+      const texts = await Promise.all(months.map((month) => readTextOrEmpty(fileOf(month))));
       return texts.flatMap((text) => text.split('\n').flatMap(parsed));
     },
   };
@@ -77,11 +77,11 @@ function journalInLines(home: string): SpendingJournal {
 
 /** Returns a newline if a crash or a full disk truncated the last line, so that the next entry is not lost as well. */
 async function lineBreak(file: string): Promise<string> {
-  const text = await textOf(file);
+  const text = await readTextOrEmpty(file);
   return text === '' || text.endsWith('\n') ? '' : '\n';
 }
 
-async function textOf(file: string): Promise<string> {
+async function readTextOrEmpty(file: string): Promise<string> {
   return readFile(file, 'utf8').catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return '';
     throw error;

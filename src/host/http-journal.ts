@@ -70,11 +70,11 @@ export function createHttpJournal({
   readonly objects: Objects;
   readonly now: () => number;
 }): HttpJournal {
-  const read = (key: JournalKey) => readEntry(objects, folderOf(key));
+  const read = (key: JournalKey) => readEntry(objects, getEntryFolder(key));
   return {
     read,
     async close(key) {
-      await objects.create(`${folderOf(key)}/started`, textOf(CLOSED));
+      await objects.create(`${getEntryFolder(key)}/started`, toJsonLine(CLOSED));
       return read(key);
     },
     async sendOnce({ key, call, timeoutMs, send }, signal) {
@@ -85,7 +85,7 @@ export function createHttpJournal({
       if (claim !== 'claimed') return { kind: 'not-run', reason: `the journal was not written (${claim.why})` };
       const isLate = now() - askedMs > LATE_MS;
       const reply = isLate ? TOO_LATE : kept(await sendInTime({ send, timeoutMs, signal }));
-      await objects.write(`${folderOf(key)}/exit`, textOf({ finishedAt: instant(now()), reply }));
+      await objects.write(`${getEntryFolder(key)}/exit`, toJsonLine({ finishedAt: instant(now()), reply }));
       return { kind: 'ran', reply };
     },
   };
@@ -98,7 +98,7 @@ const TOO_LATE: HttpReply = { status: null, body: '', failure: 'its sender was h
 /** Marker stored instead of a call when a key is closed unused. */
 const CLOSED = { closed: true };
 
-const folderOf = (key: JournalKey): string => `journal/${keyName(key)}`;
+const getEntryFolder = (key: JournalKey): string => `journal/${keyName(key)}`;
 
 interface Started {
   readonly startedAt: Instant;
@@ -111,7 +111,7 @@ async function claimKey(
   started: Started,
 ): Promise<'claimed' | 'taken' | { readonly why: string }> {
   try {
-    return (await objects.create(`${folderOf(key)}/started`, textOf(started))) ? 'claimed' : 'taken';
+    return (await objects.create(`${getEntryFolder(key)}/started`, toJsonLine(started))) ? 'claimed' : 'taken';
   } catch (error) {
     const { code = String(error) } = error as NodeJS.ErrnoException;
     return { why: code };
@@ -152,7 +152,7 @@ async function readEntry(objects: Objects, folder: string): Promise<HttpEntry> {
   return { state: 'finished', startedAt: started.startedAt, ...ended };
 }
 
-const textOf = (value: unknown): string => `${JSON.stringify(value)}\n`;
+const toJsonLine = (value: unknown): string => `${JSON.stringify(value)}\n`;
 
 async function readJson<T>(objects: Objects, name: string): Promise<T | null> {
   const content = await objects.read(name);

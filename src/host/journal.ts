@@ -9,7 +9,7 @@ import {
   stopperScript,
   wrapperScript,
 } from './journal-scripts.js';
-import { type Ceiling, endOf } from './supervisor.js';
+import { type Ceiling, parseSupervisorExit } from './supervisor.js';
 
 /** Identifies one attempt at one step. A key never runs twice on the same host. */
 export interface JournalKey {
@@ -187,30 +187,30 @@ type Fields = ReadonlyMap<string, string>;
 const readFields = (text: string): Fields =>
   new Map(text.split('\n').map((line) => [line.slice(0, line.indexOf('=')), line.slice(line.indexOf('=') + 1)]));
 
-const numberOf = (fields: Fields, name: string): number => Number(fields.get(name) || Number.NaN);
+const getNumberField = (fields: Fields, name: string): number => Number(fields.get(name) || Number.NaN);
 
 function cut(output: Buffer, fields: Fields, headBytes: number): Output {
   return {
     head: output.subarray(0, headBytes).toString('utf8'),
     tail: output.subarray(headBytes).toString('utf8'),
-    bytes: numberOf(fields, 'size') + numberOf(fields, 'dropped'),
+    bytes: getNumberField(fields, 'size') + getNumberField(fields, 'dropped'),
   };
 }
 
 function toEntry(fields: Fields, output: Output): JournalEntry {
   const state = fields.get('state');
   if (state === 'none') return { state };
-  const startedAt = instant(numberOf(fields, 'startedAt'));
+  const startedAt = instant(getNumberField(fields, 'startedAt'));
   if (state !== 'finished') return { state: 'started', startedAt, running: fields.get('running') === '1', output };
-  const finishedAt = instant(numberOf(fields, 'finishedAt'));
+  const finishedAt = instant(getNumberField(fields, 'finishedAt'));
   return { state, startedAt, finishedAt, outcome: toOutcome(fields, output) };
 }
 
 const toOutcome = (fields: Fields, output: Output): Outcome => ({
   ...NOTHING_RAN,
   ...output,
-  ...endOf({ code: numberOf(fields, 'code'), why: fields.get('why') }),
+  ...parseSupervisorExit({ code: getNumberField(fields, 'code'), why: fields.get('why') }),
   leftover: fields.get('leftover') === '1',
   escaped: fields.get('escaped') === '1',
-  durationMs: numberOf(fields, 'finishedAt') - numberOf(fields, 'startedAt'),
+  durationMs: getNumberField(fields, 'finishedAt') - getNumberField(fields, 'startedAt'),
 });

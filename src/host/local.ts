@@ -107,7 +107,7 @@ async function supervise({ child, group, request, output, signal }: Supervised):
   signal?.addEventListener('abort', cancel, { once: true });
   const stream = readOutput(child, request, output);
   try {
-    const exit = await exitOf(child);
+    const exit = await waitForExit(child);
     const leftover = await clearUp({ group, stream });
     const escaped = !(await settlesWithin(stream.closed, ESCAPE_MS));
     stream.destroy();
@@ -119,7 +119,7 @@ async function supervise({ child, group, request, output, signal }: Supervised):
   }
 }
 
-const exitOf = (child: Child): Promise<{ exitCode: number | null; signal: string | null }> =>
+const waitForExit = (child: Child): Promise<{ exitCode: number | null; signal: string | null }> =>
   new Promise((resolve) => {
     child.once('exit', (exitCode, signal) => resolve({ exitCode, signal }));
   });

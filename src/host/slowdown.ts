@@ -31,7 +31,7 @@ export function readScheduled(): Scheduled | null {
  * Returns the slowdown factor: 1 if the process never waited for a CPU, 4 if everything took four times as long. Also
  * returns 1 if it ran too little to measure.
  */
-export function slowdownOf(now: Scheduled | null, before: Scheduled = { ranNs: 0, waitedNs: 0 }): number {
+export function computeSlowdown(now: Scheduled | null, before: Scheduled = { ranNs: 0, waitedNs: 0 }): number {
   if (now === null || now.ranNs - before.ranNs < LEAST_RAN_NS) return 1;
   return 1 + (now.waitedNs - before.waitedNs) / (now.ranNs - before.ranNs);
 }
@@ -57,7 +57,7 @@ export function startSlowdownWatch(read: () => Scheduled | null = readScheduled)
   let parts: readonly number[] = [];
   const timer = setInterval(() => {
     const now = read();
-    parts = [...parts, slowdownOf(now, last ?? undefined)].slice(-PARTS);
+    parts = [...parts, computeSlowdown(now, last ?? undefined)].slice(-PARTS);
     last = now;
   }, PART_MS);
   timer.unref();

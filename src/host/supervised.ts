@@ -3,7 +3,7 @@ import { type FramedEnd, FramedOutput } from './framed-output.js';
 import { HeadTail } from './head-tail.js';
 import { type Host, NOTHING_RAN, type Outcome, type ShellRequest } from './host.js';
 import { DEFAULTS, type LocalHost } from './local.js';
-import { type Ceiling, endOf, supervisor } from './supervisor.js';
+import { type Ceiling, parseSupervisorExit, supervisor } from './supervisor.js';
 
 export interface Entrance extends Pick<Host, 'name' | 'journalDir' | 'isRemote'> {
   /** Local command line that starts bash on the host. That bash reads its script from standard input. */
@@ -123,7 +123,7 @@ function endIn(
   return { failure: `the way to ${name} was cut while it ran; it ends there when its time is over` };
 }
 
-const ended = ({ leftover, ...end }: FramedEnd): Partial<Outcome> => ({ ...endOf(end), leftover });
+const ended = ({ leftover, ...end }: FramedEnd): Partial<Outcome> => ({ ...parseSupervisorExit(end), leftover });
 
 /**
  * Builds the script inside braces, so that bash reads all of it before running any, and the command cannot consume the

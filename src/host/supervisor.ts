@@ -89,7 +89,7 @@ attend() {
  * Converts the supervisor's report into an outcome. Bash reports a signal as 128 plus its number, and `why` shows
  * whether Medic sent it.
  */
-export function endOf({
+export function parseSupervisorExit({
   code,
   why,
 }: {

@@ -8,7 +8,7 @@ const LOOPBACK = ['localhost', '127.0.0.1', '[::1]'];
 export const isLoopback = (address: string): boolean => /^(localhost|127(\.\d+){3}|\[?::1\]?)(:\d+)?$/.test(address);
 
 /** Returns the hosts that bypass the proxy: those in NO_PROXY, plus the loopback addresses. */
-export function noProxyOf({ no_proxy, NO_PROXY }: Env): string {
+export function getNoProxyHosts({ no_proxy, NO_PROXY }: Env): string {
   const given = (no_proxy ?? NO_PROXY ?? '').trim();
   return given === '*' ? given : [...(given === '' ? [] : [given]), ...LOOPBACK].join(',');
 }
@@ -22,6 +22,6 @@ let agent: EnvHttpProxyAgent | null = null;
 export const fetchOutside = (async (url: string | URL, init: RequestInit = {}) => {
   // Imported lazily, so that commands that make no external requests start faster.
   const { EnvHttpProxyAgent, fetch } = await import('undici');
-  agent ??= new EnvHttpProxyAgent({ noProxy: noProxyOf(process.env) });
+  agent ??= new EnvHttpProxyAgent({ noProxy: getNoProxyHosts(process.env) });
   return fetch(url, { ...init, dispatcher: agent });
 }) as unknown as typeof fetch;

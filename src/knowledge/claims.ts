@@ -34,7 +34,7 @@ export function unfoundedClaims(markdown: string, known: ReadonlySet<string>): U
     const heading = /^#{1,6}\s+(.*?)\s*#*$/.exec(text)?.[1];
     if (heading !== undefined) section = heading;
     if (isCode || heading !== undefined || FREE_SECTION.test(section)) return [];
-    return sentencesOf(text).flatMap((sentence) => {
+    return splitSentences(text).flatMap((sentence) => {
       const why = whyUnfounded(sentence, { isCausal: CAUSAL_SECTION.test(section), known });
       return why === null ? [] : [{ line: at + 1, sentence, why }];
     });
@@ -45,7 +45,7 @@ export function unfoundedClaims(markdown: string, known: ReadonlySet<string>): U
 const NOTHING = /^(nothing|none|unknown|not known)\W*$/i;
 
 /** Splits a line into sentences. A full stop inside a name or a number does not end a sentence. */
-const sentencesOf = (line: string): string[] =>
+const splitSentences = (line: string): string[] =>
   line
     .replace(/^\s*(?:[-*+]|\d+\.)\s+/, '')
     .split(/(?<=[.!?])\s+(?=\p{Lu})/u)

@@ -15,17 +15,17 @@ export function readDate(text: string): ReadDate {
     );
   if (iso) return withTime(iso);
   const compact = /^(\d{4})(\d{2})(\d{2})(?!\d)/.exec(written);
-  if (compact) return dateOf(compact[1], compact[2], compact[3]);
+  if (compact) return buildDate(compact[1], compact[2], compact[3]);
   // Locales that write dates with dots always put the day first.
   const dotted = /^(\d{1,2})\.\s?(\d{1,2})\.\s?(\d{4})/.exec(written);
-  if (dotted) return dateOf(dotted[3], dotted[2], dotted[1]);
+  if (dotted) return buildDate(dotted[3], dotted[2], dotted[1]);
   const slashed = /^(\d{1,2})[/-](\d{1,2})[/-](\d{4})/.exec(written);
   if (slashed) return eitherWay(Number(slashed[1]), Number(slashed[2]), slashed[3]);
   return parseMonthNameDate(written);
 }
 
 function withTime([, year, month, day, hour, minute, second = '00', zone = 'Z']: RegExpExecArray): ReadDate {
-  const date = dateOf(year, month, day);
+  const date = buildDate(year, month, day);
   if (hour === undefined || date === null || date === 'ambiguous') return date;
   const offset = /^(z|utc)$/i.test(zone) ? 'Z' : `${zone.slice(0, 3)}:${zone.slice(-2)}`;
   const ms = Date.parse(`${date.at.slice(0, 10)}T${hour.padStart(2, '0')}:${minute}:${second}${offset}`);
@@ -33,9 +33,9 @@ function withTime([, year, month, day, hour, minute, second = '00', zone = 'Z']:
 }
 
 function eitherWay(first: number, second: number, year: string | undefined): ReadDate {
-  if (first === second) return dateOf(year, first, second);
-  if (first > 12) return dateOf(year, second, first);
-  return second > 12 ? dateOf(year, first, second) : 'ambiguous';
+  if (first === second) return buildDate(year, first, second);
+  if (first > 12) return buildDate(year, second, first);
+  return second > 12 ? buildDate(year, first, second) : 'ambiguous';
 }
 
 /** Parses dates such as `24 Dec 2026`, `December 24th, 2026` and `24. Dezember 2026`. */
@@ -46,10 +46,10 @@ function parseMonthNameDate(text: string): ReadDate {
   const { day, month = '', year } = match?.groups ?? {};
   const short = month.slice(0, 3).toLowerCase();
   const number = MONTHS.indexOf(short) + 1 || IN_GERMAN[short as keyof typeof IN_GERMAN];
-  return number ? dateOf(year, number, day) : null;
+  return number ? buildDate(year, number, day) : null;
 }
 
-function dateOf(year?: string | number, month?: string | number, day?: string | number): ReadDate {
+function buildDate(year?: string | number, month?: string | number, day?: string | number): ReadDate {
   const [y, m, d] = [Number(year), Number(month), Number(day)];
   const date = new Date(Date.UTC(y, m - 1, d));
   return date.getUTCMonth() === m - 1 && date.getUTCDate() === d ? { at: date.toISOString() } : null;
@@ -58,7 +58,7 @@ function dateOf(year?: string | number, month?: string | number, day?: string | 
 /** Returns the last date in a path such as `2024/05/2024-05-03-outage`. */
 export function dateInPath(path: string): Instant | null {
   const dates = [...path.matchAll(/(?<!\d)(?=(\d{4})[-_/]?(\d{2})[-_/]?(\d{2})(?!\d))/g)].map(([, y, m, d]) =>
-    dateOf(y, m, d),
+    buildDate(y, m, d),
   );
   const last = dates.findLast((date) => date !== null && date !== 'ambiguous');
   return typeof last === 'object' && last !== null ? last.at : null;

@@ -94,17 +94,17 @@ function plain(parsed: ReturnType<typeof parseDocument>): unknown {
 function factsIn(values: Record<string, unknown>): KnowledgeDocument['facts'] {
   const found = Object.entries(values).flatMap(([key, value]) => {
     const fact = factNamed(key);
-    const texts = textsOf(value);
+    const texts = flattenToStrings(value);
     return fact && texts.length > 0 ? [[fact, texts] as const] : [];
   });
   return Object.fromEntries(found.reverse());
 }
 
-function textsOf(value: unknown): string[] {
+function flattenToStrings(value: unknown): string[] {
   if (value === null || value === undefined || value === '' || value === false) return [];
-  if (Array.isArray(value)) return value.flatMap(textsOf);
+  if (Array.isArray(value)) return value.flatMap(flattenToStrings);
   if (typeof value === 'object')
-    return Object.entries(value).flatMap(([key, one]) => textsOf(one).map((t) => `${key}: ${t}`));
+    return Object.entries(value).flatMap(([key, one]) => flattenToStrings(one).map((t) => `${key}: ${t}`));
   return [oneLine(String(value), MAX_VALUE_LENGTH)];
 }
 

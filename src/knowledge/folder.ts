@@ -49,7 +49,7 @@ export function createFolderReader(): (folder: string) => Promise<KnowledgeFolde
     const version = `${mtimeMs} ${size}`;
     const before = kept.get(file);
     if (before?.version === version) return before.document;
-    const document = readDocument(path, await textOf(file));
+    const document = readDocument(path, await readFileStart(file));
     const whole =
       size > MAX_BYTES
         ? { ...document, complaints: [...document.complaints, `only its first ${MAX_BYTES / 1024} KiB are read`] }
@@ -82,7 +82,7 @@ async function filesBelow(folder: string, below = '', depth = 0): Promise<string
 }
 
 /** Reads the start of a file as text, detecting its encoding. */
-export async function textOf(file: string): Promise<string> {
+export async function readFileStart(file: string): Promise<string> {
   const handle = await open(file, 'r');
   try {
     const { buffer, bytesRead } = await handle.read(Buffer.alloc(MAX_BYTES), 0, MAX_BYTES, 0);

@@ -21,7 +21,7 @@ export function causeIn(document: KnowledgeDocument, classes: readonly string[])
   const [name = '', ...rest] = written.split('/');
   if (!classes.includes(name)) return null;
   const target = rest.join('/') || (document.facts.node?.[0] ?? '');
-  const [drafted] = draftOf(document) ?? [];
+  const [drafted] = parseDraftMarker(document) ?? [];
   const isOther = drafted !== undefined && drafted !== written;
   const isSure = drafted === undefined || isOther || isYes(factText(document, 'confirmed'));
   return { class: name, target, isSure, corrected: isOther ? drafted : null };
@@ -32,7 +32,7 @@ const isYes = (text: string): boolean => text !== '' && !/^(no|false|nein|non)$/
 /**
  * Returns the cause and the text hash that Medic recorded in its draft, or `null` if Medic did not draft the document.
  */
-export function draftOf(document: KnowledgeDocument): readonly [cause: string, text: string] | null {
+export function parseDraftMarker(document: KnowledgeDocument): readonly [cause: string, text: string] | null {
   const match = /^(\S+) ([0-9a-f]{12})$/.exec(factText(document, 'drafted'));
   return match?.[1] && match[2] ? [match[1], match[2]] : null;
 }

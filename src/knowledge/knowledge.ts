@@ -5,10 +5,10 @@ import type { Ticket } from '../domain/ticket/ticket.js';
 import { type KnowledgeDocument, readDocument } from './document.js';
 import { createFolderReader, type KnowledgeFolder } from './folder.js';
 import { readForgotten } from './forgotten.js';
-import { draftOf } from './incident.js';
+import { parseDraftMarker } from './incident.js';
 import { draftHash, draftPostMortem } from './post-mortem.js';
 import { type Question, recallFrom } from './recall.js';
-import { indexOf, type KnowledgeSearch } from './search.js';
+import { buildSearchIndex, type KnowledgeSearch } from './search.js';
 import { writeForPeople } from './write-for-people.js';
 
 /** A team's knowledge base, stored as files in a folder that the team owns. */
@@ -34,7 +34,7 @@ export function createKnowledge(folder: () => Promise<string>): KnowledgeBase {
     const documents = all.documents.filter(({ name }) => !names.has(name));
     const isSame =
       indexed?.documents.length === documents.length && documents.every((one, at) => one === indexed?.documents[at]);
-    if (!isSame || !indexed) indexed = { documents, search: indexOf(documents) };
+    if (!isSame || !indexed) indexed = { documents, search: buildSearchIndex(documents) };
     return { ...all, ...indexed };
   };
 
@@ -62,7 +62,7 @@ export function createKnowledge(folder: () => Promise<string>): KnowledgeBase {
 /** Checks whether a person edited a draft, by changing either its text or the cause in its front matter. */
 export function isEdited(name: string, text: string): boolean {
   const document = readDocument(name, text);
-  const draft = draftOf(document);
+  const draft = parseDraftMarker(document);
   if (!draft) return true;
   const [cause, hash] = draft;
   return hash !== draftHash(document.body) || cause !== (document.facts.cause?.[0] ?? '-');

@@ -8,7 +8,7 @@ import { describeCall } from '../domain/diagnosis/query.js';
 import { between } from '../domain/ids.js';
 import { renderTimelineEvent, formatEvidenceLine } from '../domain/render/story.js';
 import { inCode, inMarkdown } from '../domain/text/markdown.js';
-import { beganAt, everyViolation, type Ticket, targetOf } from '../domain/ticket/ticket.js';
+import { beganAt, everyViolation, type Ticket, getTicketTarget } from '../domain/ticket/ticket.js';
 import type { TimelineEvent } from '../domain/ticket/trail.js';
 import { unfoundedClaims } from './claims.js';
 
@@ -53,7 +53,7 @@ export function draftPostMortem(ticket: Ticket): Draft {
     ),
   ].join('\n');
   refuseUnfounded(ticket, body);
-  const head = stringify(headOf(ticket, { cause, body }), { lineWidth: 0 });
+  const head = stringify(buildFrontMatter(ticket, { cause, body }), { lineWidth: 0 });
   return { name: draftName(ticket), text: `---\n${head}---\n\n${body}` };
 }
 
@@ -74,7 +74,7 @@ function refuseUnfounded(ticket: Ticket, body: string): void {
   if (first) throw new Error(`the draft claims without evidence, line ${first.line}: ${first.sentence} (${first.why})`);
 }
 
-function headOf(ticket: Ticket, { cause, body }: { readonly cause: Hypothesis | null; readonly body: string }) {
+function buildFrontMatter(ticket: Ticket, { cause, body }: { readonly cause: Hypothesis | null; readonly body: string }) {
   const named = cause && causeName(cause.cause);
   const cures = new Set(
     ticket.applied.flatMap(({ action }) => (action === null ? [] : [action.replace(/\/\d+$/, '')])),
@@ -87,7 +87,7 @@ function headOf(ticket: Ticket, { cause, body }: { readonly cause: Hypothesis | 
     date: ticket.openedAt,
     severity: ticket.severity,
     symptoms: [...new Set(everyViolation(ticket).map(({ invariant }) => invariant))],
-    node: targetOf(ticket),
+    node: getTicketTarget(ticket),
     cause: named,
     confirmed: cause?.status === 'confirmed' ? 'by the proof' : 'no',
     cure: cures.size > 0 ? [...cures] : null,

@@ -56,7 +56,7 @@ export function recallFrom({ documents, search }: Knowledge, question: Question)
   const standing = matches.filter((match) => !against(match));
   const shown = [...matches].sort((a, b) => rank(b) - rank(a) || byDate(b, a)).slice(0, MAX_HITS);
   return {
-    hits: shown.map((match) => hitOf(match, { now: question.now, against: against(match) })),
+    hits: shown.map((match) => toHit(match, { now: question.now, against: against(match) })),
     ...(likely === null ? {} : { likely }),
     recurring: recurringIn(
       standing.filter(({ isSameNode }) => isSameNode),
@@ -79,7 +79,7 @@ function matchesFor({ documents, search }: Knowledge, question: Question): Match
       document,
       cause: causeIn(document, classes),
       isSameSymptom: (document.facts.symptoms ?? []).some((one) => symptoms.has(one)),
-      isSameNode: isAbout(nodesOf(document), nodes),
+      isSameNode: isAbout(getDocumentNodes(document), nodes),
       likeness: likeness.get(document) ?? 0,
     };
     return match.isSameSymptom || match.likeness >= LIKE ? [match] : [];
@@ -115,7 +115,7 @@ const isOfAnother = (document: KnowledgeDocument, { subject }: Question): boolea
 const isAbout = (written: readonly Target[], nodes: ReadonlySet<Target>): boolean =>
   nodes.size === 0 ? written.length === 0 : written.some((node) => nodes.has(node));
 
-const nodesOf = ({ facts }: KnowledgeDocument): readonly Target[] =>
+const getDocumentNodes = ({ facts }: KnowledgeDocument): readonly Target[] =>
   (facts.node ?? []).flatMap((text) => text.split(/[,\s]+/));
 
 const rank = ({ isSameSymptom, isSameNode, likeness, cause }: Match): number =>
@@ -147,7 +147,7 @@ function recurringIn(matches: readonly Match[], now: Instant): Recurrence[] {
     if (!first || group.length < RECURS_AFTER) return [];
     const cause: Cause = { class: first.cause.class, target: first.cause.target };
     const cures = new Set(group.flatMap(({ document }) => document.facts.cure ?? []));
-    return [{ cause, names: group.map(({ document }) => nameOf(document)), cures: [...cures] }];
+    return [{ cause, names: group.map(({ document }) => getDocumentLabel(document)), cures: [...cures] }];
   });
 }
 
@@ -155,18 +155,18 @@ const isWithinWeek = ({ at }: KnowledgeDocument, now: Instant): boolean =>
   at !== null && between(at, now) >= 0 && between(at, now) < RECURRENCE_DAYS * DAY_MS;
 
 /** Returns the document's ticket ID if it has one, and otherwise its name. */
-const nameOf = (document: KnowledgeDocument): string => factText(document, 'ticket') || document.name;
+const getDocumentLabel = (document: KnowledgeDocument): string => factText(document, 'ticket') || document.name;
 
 /** Maps the name of each contradicted document to the later post-mortem that contradicts it. */
 function contradictionsIn(documents: readonly KnowledgeDocument[]): ReadonlyMap<string, string> {
   return new Map(
     documents.flatMap((document) =>
-      (document.facts.contradicts ?? []).map((name) => [name, nameOf(document)] as const),
+      (document.facts.contradicts ?? []).map((name) => [name, getDocumentLabel(document)] as const),
     ),
   );
 }
 
-function hitOf(match: Match, { now, against }: { readonly now: Instant; readonly against: string | undefined }): Hit {
+function toHit(match: Match, { now, against }: { readonly now: Instant; readonly against: string | undefined }): Hit {
   const { document, cause } = match;
   const written = factText(document, 'cause');
   return {
@@ -179,7 +179,7 @@ function hitOf(match: Match, { now, against }: { readonly now: Instant; readonly
     because: whyFound(match),
     ...(against ? { contradicted: oneLine(against, 120) } : {}),
     ...(cause?.corrected ? { corrected: `corrected by a person, Medic had ${cause.corrected}` } : {}),
-    excerpt: excerptOf(document),
+    excerpt: getExcerpt(document),
   };
 }
 
@@ -199,7 +199,7 @@ export function formatAge(at: Instant | null, now: Instant): string {
 }
 
 /** Returns the start of the text, skipping headings and tables. */
-function excerptOf({ body }: KnowledgeDocument): string {
+function getExcerpt({ body }: KnowledgeDocument): string {
   const lines = body.split('\n').filter((line) => !/^\s*([#|>`=-]|$)/.test(line));
   return oneLine(lines.join(' '), MAX_EXCERPT_LENGTH);
 }

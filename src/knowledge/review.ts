@@ -1,11 +1,11 @@
 import { type Finding, fix, ok } from '../domain/finding.js';
 import { type Unfounded, unfoundedClaims } from './claims.js';
 import { factText, type KnowledgeDocument } from './document.js';
-import { draftOf } from './incident.js';
+import { parseDraftMarker } from './incident.js';
 import { draftHash } from './post-mortem.js';
 
 /** Reviews one document for parsing problems, claims without evidence and human edits. */
-export function reviewOf(document: KnowledgeDocument): Finding[] {
+export function reviewDocument(document: KnowledgeDocument): Finding[] {
   const { name, complaints } = document;
   const claims = claimsWithout(document).map(({ sentence, why }) => `"${sentence.slice(0, 80)}": ${why}`);
   const wrong = [...complaints, ...claims].map((words) => fix(name, words));
@@ -25,7 +25,7 @@ export function claimsWithout(document: KnowledgeDocument): readonly Unfounded[]
 
 /** Describes whether and how a person changed Medic's draft. Returns `null` if the document is not a draft. */
 function changesIn(document: KnowledgeDocument): string | null {
-  const draft = draftOf(document);
+  const draft = parseDraftMarker(document);
   if (!draft) return null;
   const [cause, hash] = draft;
   const now = factText(document, 'cause') || '-';

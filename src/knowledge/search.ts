@@ -16,10 +16,10 @@ const MAX_INDEXED_CHARACTERS = 32 * 1024;
  * Builds an in-memory index of all documents. The files are the source of truth, and the index is rebuilt when they
  * change.
  */
-export function indexOf(documents: readonly KnowledgeDocument[]): KnowledgeSearch {
+export function buildSearchIndex(documents: readonly KnowledgeDocument[]): KnowledgeSearch {
   const index = new MiniSearch<Record<string, string | number>>({
     fields: [...FIELDS],
-    tokenize: wordsOf,
+    tokenize: tokenize,
     processTerm: folded,
     searchOptions: {
       boost: BOOST,
@@ -28,7 +28,7 @@ export function indexOf(documents: readonly KnowledgeDocument[]): KnowledgeSearc
       prefix: (term) => term.length > 3 && !/\d/.test(term),
     },
   });
-  index.addAll(documents.map(entryOf));
+  index.addAll(documents.map(toIndexEntry));
   return {
     find: (words) =>
       index.search(words).flatMap(({ id, score }) => {
@@ -38,7 +38,7 @@ export function indexOf(documents: readonly KnowledgeDocument[]): KnowledgeSearc
   };
 }
 
-const entryOf = (document: KnowledgeDocument, id: number) => ({
+const toIndexEntry = (document: KnowledgeDocument, id: number) => ({
   id,
   title: document.title,
   ...Object.fromEntries(FIELDS.slice(1, -1).map((field) => [field, factText(document, field as 'cause')])),
@@ -50,7 +50,7 @@ const SEGMENTS = new Intl.Segmenter(undefined, { granularity: 'word' });
 const UNSPACED = /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Thai}]/u;
 
 /** Tokenizes text. `tikv-2` is indexed as one word and also by its parts, so `tikv` matches it. */
-export function wordsOf(text: string): string[] {
+export function tokenize(text: string): string[] {
   const names = text.match(/[\p{L}\p{N}][\p{L}\p{N}\p{M}._:/-]*/gu) ?? [];
   return names.flatMap((name) => {
     const whole = name.replace(/[._:/-]+$/, '');

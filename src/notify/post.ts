@@ -26,13 +26,13 @@ export async function post({ request, withinMs, signal }: PostOptions): Promise<
     const limit = AbortSignal.any([signal, AbortSignal.timeout(withinMs)]);
     const answer = await fetchOutside(url, { method: 'POST', headers, body, redirect: 'manual', signal: limit });
     const said = (await answer.text()).slice(0, ANSWER_CHARACTERS);
-    return deliveryOf(answer, said);
+    return classifyResponse(answer, said);
   } catch (error) {
-    return { outcome: 'again', why: whyOf(error), afterMs: null };
+    return { outcome: 'again', why: describeFailure(error), afterMs: null };
   }
 }
 
-function deliveryOf({ status, headers }: Response, said: string): Delivery {
+function classifyResponse({ status, headers }: Response, said: string): Delivery {
   if (status >= 200 && status < 300) return { outcome: 'delivered', status };
   const why = `it answered ${status} ${said}`.trim();
   if (status < 500 && !SOON_AGAIN.includes(status)) return { outcome: 'refused', why };
@@ -41,7 +41,7 @@ function deliveryOf({ status, headers }: Response, said: string): Delivery {
 }
 
 /** Describes a failure without including the URL, which may itself be the secret. */
-function whyOf(error: unknown): string {
+function describeFailure(error: unknown): string {
   if (error instanceof DOMException && error.name === 'TimeoutError') return 'it did not answer in time';
   const { cause } = error as { cause?: { code?: string } };
   return `it cannot be reached (${cause?.code ?? (error as Error).name})`;

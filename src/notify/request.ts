@@ -15,15 +15,15 @@ export interface NotifyRequest {
 export interface RequestOptions {
   readonly target: NotifyTarget;
   readonly notification: Notification;
-  readonly secret: (source: SecretOf) => Promise<string>;
+  readonly secret: (source: TargetSecretSource) => Promise<string>;
   /** Current time in epoch ms, for the signature. */
   readonly now: number;
 }
 
-type SecretOf = Extract<NotifyTarget, { type: 'webhook' }>['secret'];
+type TargetSecretSource = Extract<NotifyTarget, { type: 'webhook' }>['secret'];
 
 /** Builds a notification request in the format that the target expects. Propagates errors from `secret`. */
-export async function requestOf({ target, notification: told, secret, now }: RequestOptions): Promise<NotifyRequest> {
+export async function buildNotifyRequest({ target, notification: told, secret, now }: RequestOptions): Promise<NotifyRequest> {
   const notification = fitToShow(told);
   switch (target.type) {
     case 'webhook': {

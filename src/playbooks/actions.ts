@@ -5,7 +5,7 @@ import type { Target } from '../domain/ids.js';
 import { OWN_HOST } from '../host/own-host.js';
 import type { Action, CheckVerdict, Playbook, Subject } from '../subject/protocol.js';
 import { asTrial, type ReadyPlay } from './ansible/workshop.js';
-import { type Filled, fill, isName, namesIn, valuesOf } from './fill.js';
+import { type Filled, fill, isName, namesIn, resolveParameters } from './fill.js';
 import type { LoadedPlaybook } from './load.js';
 
 const CHECK_MS = 20_000;
@@ -25,12 +25,12 @@ export function withPlaybooks<P>(subject: Subject<P>, ready: readonly ReadyPlayb
   if (ready.length === 0) return subject;
   return {
     ...subject,
-    actions: [...subject.actions, ...ready.flatMap((one) => actionsOf(one, subject))],
-    playbooks: ready.map(({ playbook }) => entryOf(playbook)),
+    actions: [...subject.actions, ...ready.flatMap((one) => buildActions(one, subject))],
+    playbooks: ready.map(({ playbook }) => toCatalogueEntry(playbook)),
   };
 }
 
-const entryOf = ({
+const toCatalogueEntry = ({
   name,
   title,
   cures,
@@ -46,7 +46,7 @@ const entryOf = ({
   steps: steps.length,
 });
 
-function actionsOf<P>(ready: ReadyPlaybook, subject: Subject<P>): readonly Action<P>[] {
+function buildActions<P>(ready: ReadyPlaybook, subject: Subject<P>): readonly Action<P>[] {
   const { playbook } = ready;
   return playbook.steps.map((step, at): Action<P> => {
     const own = { name: `${playbook.name}/${at + 1}`, cures: playbook.cures };
@@ -72,9 +72,9 @@ function actionsOf<P>(ready: ReadyPlaybook, subject: Subject<P>): readonly Actio
 function typed<P>(step: PlaybookStep, ready: ReadyPlaybook, subject: Subject<P>): Omit<Action<P>, 'name' | 'cures'> {
   const filled = (picture: P, target: Target) =>
     valuesFor(step, ready, { ...subject.parametersOf?.(picture, target), target });
-  const call = (target: Target, picture: P) => callOf(step, ready, filled(picture, target));
+  const call = (target: Target, picture: P) => buildCall(step, ready, filled(picture, target));
   return {
-    describe: (target) => fill(step.describe ?? `check: ${step.check}`, { ...constantsOf(ready.playbook), target }),
+    describe: (target) => fill(step.describe ?? `check: ${step.check}`, { ...getConstantParameters(ready.playbook), target }),
     precondition: (picture, target): CheckVerdict => {
       const found = filled(picture, target);
       return 'missing' in found
@@ -82,14 +82,14 @@ function typed<P>(step: PlaybookStep, ready: ReadyPlaybook, subject: Subject<P>)
         : { verdict: 'yes', reason: 'all that it names is known' };
     },
     call,
-    inverse: (picture, target) => inverseOf(step, ready, filled(picture, target)),
+    inverse: (picture, target) => buildRollback(step, ready, filled(picture, target)),
     isDone: () => ({ verdict: 'yes', reason: 'it ran' }),
     timeoutMs: step.timeout ?? (step.check ? CHECK_MS : step.play ? PLAY_MS : RUN_MS),
   };
 }
 
 /** Returns the parameter values that are the same for every target. */
-const constantsOf = ({ parameters }: LoadedPlaybook): Readonly<Record<string, string>> =>
+const getConstantParameters = ({ parameters }: LoadedPlaybook): Readonly<Record<string, string>> =>
   Object.fromEntries(
     Object.entries(parameters).flatMap(([name, { from, default: value }]) =>
       from === undefined ? [[name, String(value)]] : [],
@@ -105,7 +105,7 @@ const tried =
 
 /** Resolves a step's values for a target. An unknown value prevents the step from running. */
 function valuesFor(step: PlaybookStep, { playbook }: ReadyPlaybook, facts: Readonly<Record<string, string>>): Filled {
-  const filled = valuesOf(playbook.parameters, facts);
+  const filled = resolveParameters(playbook.parameters, facts);
   if ('missing' in filled) return filled;
   const typed = namesIn([step.check, step.run, step.on, step.undo?.run].join(' '));
   if (typed.includes('target') && !isName(facts.target ?? ''))
@@ -122,7 +122,7 @@ type Typed = Pick<PlaybookStep, 'check' | 'run' | 'play' | 'on' | 'variables'>;
  * Builds a step's call. Unknown values remain as placeholders, and the precondition then prevents the call from
  * running.
  */
-function callOf(
+function buildCall(
   { check, run, play, on = '{{host}}', variables = {} }: Typed,
   { plays }: ReadyPlaybook,
   filled: Filled,
@@ -138,11 +138,11 @@ function callOf(
   return { kind: 'shell', host: OWN_HOST, command };
 }
 
-function inverseOf(step: PlaybookStep, ready: ReadyPlaybook, filled: Filled): Inverse {
+function buildRollback(step: PlaybookStep, ready: ReadyPlaybook, filled: Filled): Inverse {
   const { undo, describe = '', on, variables } = step;
   if (!undo) return { kind: 'none', why: 'it only asks' };
   if (undo.needless) return { kind: 'none', why: undo.needless };
   if (undo.impossible) return { kind: 'irreversible', why: undo.impossible };
-  const call = callOf({ ...undo, on, variables }, ready, filled);
+  const call = buildCall({ ...undo, on, variables }, ready, filled);
   return { kind: 'restore', describe: `take back: ${fill(describe, 'values' in filled ? filled.values : {})}`, call };
 }

@@ -17,7 +17,7 @@ const FORMS: Readonly<Record<Exclude<PlaybookParameter['type'], 'text'>, RegExp>
 export const isName = (text: string): boolean => FORMS.name.test(text);
 
 /** Resolves each parameter from a fact about the target, or otherwise from its default. */
-export function valuesOf(
+export function resolveParameters(
   parameters: Readonly<Record<string, PlaybookParameter>>,
   facts: Readonly<Record<string, string>>,
 ): Filled {
@@ -26,14 +26,14 @@ export function valuesOf(
     const fact = parameter.from === undefined ? undefined : facts[parameter.from];
     const value = fact ?? parameter.default;
     if (value === undefined) return { missing: `its ${parameter.from} is not known, which \`${name}\` needs` };
-    const wrong = faultOf(String(value), parameter);
+    const wrong = validateValue(String(value), parameter);
     if (wrong) return { missing: `\`${name}\` ${wrong}` };
     values[name] = String(value);
   }
   return { values };
 }
 
-function faultOf(value: string, { type, min = -Infinity, max = Infinity }: PlaybookParameter): string | null {
+function validateValue(value: string, { type, min = -Infinity, max = Infinity }: PlaybookParameter): string | null {
   if (type !== 'text' && !FORMS[type].test(value)) return `is no ${type}: ${JSON.stringify(value.slice(0, 60))}`;
   if (type !== 'integer') return null;
   return Number(value) >= min && Number(value) <= max ? null : `is ${value}, not from ${min} to ${max}`;

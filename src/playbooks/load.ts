@@ -37,18 +37,18 @@ export async function loadPlaybook(file: string, isShipped = false): Promise<Loa
   const wrong = whatIsUnnamed(playbook);
   if (wrong) throw new MedicError('MEDIC_CONFIG_INVALID', `${file}  ${wrong}`);
   const projects = new Map<string, Project>();
-  for (const play of new Set(playbook.steps.flatMap(playsOf))) {
+  for (const play of new Set(playbook.steps.flatMap(listPlays))) {
     const path = resolve(dirname(file), play);
     const project = await readProject(dirname(path));
     readPlay(path, project);
     projects.set(play, project);
   }
-  return { ...playbook, file, isShipped, projects, sha256: hashOf(sha256, projects) };
+  return { ...playbook, file, isShipped, projects, sha256: hashPlaybook(sha256, projects) };
 }
 
-const playsOf = ({ play, undo }: PlaybookStep): string[] => [play, undo?.play].filter((file) => file !== undefined);
+const listPlays = ({ play, undo }: PlaybookStep): string[] => [play, undo?.play].filter((file) => file !== undefined);
 
-function hashOf(own: string, projects: ReadonlyMap<string, Project>): string {
+function hashPlaybook(own: string, projects: ReadonlyMap<string, Project>): string {
   if (projects.size === 0) return own;
   const hash = createHash('sha256').update(own);
   for (const [play, { sha256 }] of projects) hash.update(`\n${play} ${sha256}`);

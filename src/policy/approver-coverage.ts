@@ -1,6 +1,6 @@
 import { type ApprovalNeed, canBeMet, describeRequiredApprovers } from '../domain/approval/approval.js';
 import type { PolicyDecisionKind, Step } from '../domain/approval/proposal.js';
-import { APPROVABLE, type Authority, type Matter, needOf } from './authority.js';
+import { APPROVABLE, type Authority, type Matter, getApprovalRequirement } from './authority.js';
 import { lowest } from './policy-file.js';
 
 /** Whether the approvers in medic.yaml are enough for one subject. */
@@ -24,7 +24,7 @@ export function checkApprovers(authority: Authority, scope: Scope): ApproverCove
   const autonomy = lowest(scope.autonomy, authority.autonomy[scope.subject]);
   if (autonomy === 'observe') return null;
   const needFor = (inverse: Step['inverse'], ruling: PolicyDecisionKind, action: string | null = null): ApprovalNeed =>
-    needOf(authority, { ...scope, autonomy, ruling, steps: [{ action, inverse }] });
+    getApprovalRequirement(authority, { ...scope, autonomy, ruling, steps: [{ action, inverse }] });
   const reversible = needFor(REVERSIBLE, 'needs-approval');
   const actions = grantedActions(authority).filter((name) => canBeMet(needFor(REVERSIBLE, 'needs-approval', name)));
   if (!canBeMet(reversible) && actions.length === 0)

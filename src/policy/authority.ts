@@ -52,11 +52,11 @@ export interface Matter {
 }
 
 /** Determines who must approve a request. No one can approve on an observe-only subject. */
-export function needOf(authority: Authority, matter: Matter): ApprovalNeed {
+export function getApprovalRequirement(authority: Authority, matter: Matter): ApprovalNeed {
   const people = whyTwo(matter) === null ? 1 : 2;
   if (matter.autonomy === 'observe') return { people, unsigned: false, who: [] };
   const unsigned = people === 1 && covers([anonymous(authority, matter)], matter);
-  const who = authority.people.filter((person) => covers(grantsOf(authority, person), matter));
+  const who = authority.people.filter((person) => covers(listGrants(authority, person), matter));
   return { people, unsigned, who: who.map(({ name }) => name) };
 }
 
@@ -70,12 +70,12 @@ export function whyTwo({ steps, ruling }: Matter): string | null {
 /** Lists the people with any approval rights on a subject. They may amend a plan, lift a freeze and end maintenance. */
 export const mayDirect = (authority: Authority, subject: string): readonly string[] =>
   authority.people
-    .filter((person) => grantsOf(authority, person).some((grant) => isFor(grant, subject) && grant.approve.length > 0))
+    .filter((person) => listGrants(authority, person).some((grant) => isFor(grant, subject) && grant.approve.length > 0))
     .map(({ name }) => name);
 
 const isFor = ({ subjects }: Grant, subject: string): boolean => subjects.includes('all') || subjects.includes(subject);
 
-const grantsOf = ({ roles }: Authority, person: Person): Grant[] =>
+const listGrants = ({ roles }: Authority, person: Person): Grant[] =>
   person.roles.flatMap((role) => (Object.hasOwn(roles, role) ? [roles[role] as Grant] : []));
 
 const NOTHING: Grant = { approve: [], subjects: [] };

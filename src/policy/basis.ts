@@ -21,7 +21,7 @@ export interface BasisInput {
  * Returns the facts that a policy decision is based on. They are always in the same order and exclude times, ages and
  * leaders, so they stay stable on a busy cluster until something relevant changes.
  */
-export function basisOf({ step, influence, quorum, precondition, targetFacts, ...clock }: BasisInput): Basis {
+export function buildApprovalFacts({ step, influence, quorum, precondition, targetFacts, ...clock }: BasisInput): Basis {
   const member = quorum.members.find(({ id }) => id === step.target);
   const elsewhere = impairedElsewhere(quorum, [...actedOn(quorum, influence), step.target]);
   const margin = tightest(quorum, influence.takesAway);

@@ -21,7 +21,7 @@ import { OTHER_CLASSIFIERS } from './rows/other-rows.js';
 import { READ_CLASSIFIERS } from './rows/read-rows.js';
 import { isReadable } from './rows/secret-places.js';
 import { isOwnEndpoint, type SelfScope, touchesSelf } from './rows/self.js';
-import { programOf } from './shell/carriers.js';
+import { getProgramName } from './shell/carriers.js';
 import { checkText, type Refusal } from './shell/text.js';
 import { onlyPrints } from './shell/variables.js';
 import type { FlatArgv } from './shell/walk.js';
@@ -112,7 +112,7 @@ function argvPart(argv: FlatArgv, { rules, host }: Means): Part {
   const words = [...argv.words, ...argv.words.slice(1).map((word) => inFolder(word, argv.folder))];
   const self = touchesSelf({ ...argv, words }, rules.self, own.kind === 'read' && !descends(argv) ? 'named' : 'below');
   const verdict: CommandClass = self ? { kind: 'self', reason: self } : own;
-  return { text: describeArgv(argv), class: verdict, code: codeOf(verdict) };
+  return { text: describeArgv(argv), class: verdict, code: getErrorCode(verdict) };
 }
 
 function classifyArgv(argv: FlatArgv, rules: Rules, host: string | null): CommandClass {
@@ -148,7 +148,7 @@ for (const row of [...READ_CLASSIFIERS, ...OTHER_CLASSIFIERS]) GENERIC.set(row.p
 function applyClassifiers(argv: FlatArgv, rules: Rules, host: string | null): CommandClass {
   const name = argv.words[0]?.text ?? '';
   const isElsewhere = name.includes('/') && !PROGRAM_FOLDERS.test(name);
-  const program = isElsewhere ? name : programOf(argv.words);
+  const program = isElsewhere ? name : getProgramName(argv.words);
   const own = [...rules.commandRows, ...buildHttpClientClassifiers(rules)].filter(
     (row) => row.program === program || row.program === name,
   );
@@ -178,7 +178,7 @@ const isSteered = ({ env, words }: FlatArgv): boolean =>
 
 /** Checks whether the command reads its folders recursively. */
 function descends({ words }: FlatArgv): boolean {
-  return /^([ef]?grep|diff)$/.test(programOf(words)) && words.some(({ text }) => /^-[a-zA-Z]*[rR]/.test(text));
+  return /^([ef]?grep|diff)$/.test(getProgramName(words)) && words.some(({ text }) => /^-[a-zA-Z]*[rR]/.test(text));
 }
 
 function httpPart(call: HttpCall, { httpRows, self, endpoints }: Rules): Part {
@@ -188,10 +188,10 @@ function httpPart(call: HttpCall, { httpRows, self, endpoints }: Rules): Part {
   const verdict: CommandClass = own
     ? { kind: 'self', reason: `${own[0]} belongs to Medic` }
     : classifyHttp(call, httpRows);
-  return { text: describeCall(call), class: verdict, code: codeOf(verdict) };
+  return { text: describeCall(call), class: verdict, code: getErrorCode(verdict) };
 }
 
-function codeOf(verdict: CommandClass): ErrorCode | null {
+function getErrorCode(verdict: CommandClass): ErrorCode | null {
   if (verdict.kind === 'self') return 'MEDIC_POLICY_SELF';
   return verdict.kind === 'forbidden' ? 'MEDIC_POLICY_FORBIDDEN' : null;
 }
@@ -215,12 +215,12 @@ function together(classes: readonly CommandClass[]): CommandClass {
     },
     reversible: mutations.every(({ reversible }) => reversible),
     restorative: mutations.every(({ restorative }) => restorative),
-    ...capacityOf(mutations.map(({ capacity }) => capacity)),
+    ...getStrictestCapacity(mutations.map(({ capacity }) => capacity)),
   };
 }
 
 /** Returns the strictest capacity requirement among the parts. */
-function capacityOf(parts: readonly (Capacity | undefined)[]): { readonly capacity?: Capacity } {
+function getStrictestCapacity(parts: readonly (Capacity | undefined)[]): { readonly capacity?: Capacity } {
   const capacity = parts.includes('always') ? 'always' : parts.find((part) => part !== undefined);
   return capacity ? { capacity } : {};
 }

@@ -30,7 +30,7 @@ function describeWord({ text, dynamic, multi }: Word): string {
 }
 
 /** Explains a part's classification to the user. */
-export function whyOf(verdict: CommandClass): string {
+export function explainCommandClass(verdict: CommandClass): string {
   if (verdict.kind === 'read') return 'it only reads';
   if (verdict.kind !== 'mutate') return verdict.reason;
   if (verdict.query) return `a query that needs approval: ${verdict.query}`;

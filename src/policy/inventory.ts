@@ -14,11 +14,11 @@ export const isLoopback = (host: string): boolean => LOOPBACK.test(host);
 export function isKnownHost(named: string, { endpoints, hosts = [] }: Inventory): boolean {
   const host = named.replace(/^\[(.*)\]$/, '$1').toLowerCase();
   if (isLoopback(host)) return true;
-  return [...hosts, ...Object.keys(endpoints).map(hostOf)].some((known) => known.toLowerCase() === host);
+  return [...hosts, ...Object.keys(endpoints).map(getEndpointHost)].some((known) => known.toLowerCase() === host);
 }
 
 /** Extracts the host from an endpoint: `kv-1` from `kv-1:20180`, or `fd00::1` from `[fd00::1]:20180`. */
-const hostOf = (endpoint: string): string => endpoint.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
+const getEndpointHost = (endpoint: string): string => endpoint.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
 
 /**
  * Returns the API served at an address. A member on the command's own machine may listen on loopback, so a loopback
@@ -26,7 +26,7 @@ const hostOf = (endpoint: string): string => endpoint.replace(/:\d+$/, '').repla
  */
 export function apiAt(endpoint: string, { endpoints }: Inventory): string | undefined {
   if (Object.hasOwn(endpoints, endpoint)) return endpoints[endpoint];
-  if (!isLoopback(hostOf(endpoint))) return undefined;
+  if (!isLoopback(getEndpointHost(endpoint))) return undefined;
   const port = /:\d+$/.exec(endpoint)?.[0] ?? '';
   const apis = new Set(Object.entries(endpoints).flatMap(([at, api]) => (port && at.endsWith(port) ? [api] : [])));
   return apis.size === 1 ? [...apis][0] : undefined;

@@ -15,7 +15,7 @@ import type { Verdict } from '../domain/monitor/reading.js';
 import type { Phase } from '../domain/ticket/phases.js';
 import { ofStep } from '../domain/ticket/rest-of-plan.js';
 import { approve } from './approve.js';
-import { basisOf, describeQuorumMargin } from './basis.js';
+import { buildApprovalFacts, describeQuorumMargin } from './basis.js';
 import { type Classification, classify, type Rules } from './classify.js';
 import { describePart } from './display.js';
 import { liesWithin } from './impaired.js';
@@ -23,7 +23,7 @@ import { inOwnNames } from './names.js';
 import type { Autonomy, PolicyFile, Rate } from './policy-file.js';
 import { checkQuorum, whyUnreadable } from './quorum.js';
 import type { QuorumState } from './quorum-picture.js';
-import { reachOf } from './reach.js';
+import { getBlastRadius } from './reach.js';
 import { type CommandClass, type Influence, UNKNOWN_MUTATION } from './row.js';
 
 /** The actions that the ticket's agent may propose to run without approval. */
@@ -73,10 +73,10 @@ export interface StepEvaluation {
 export function evaluateStepPolicy(input: StepPolicyInput): StepEvaluation {
   if (input.step.patch) return evaluatePatchPolicy(input);
   const found = inOwnNames(classify(input.step.call, input.rules), input.quorum);
-  const influence = reachOf(found, input.step.target, input.quorum);
+  const influence = getBlastRadius(found, input.step.target, input.quorum);
   return {
     ruling: whenObserved(rule(found, influence, input), input),
-    basis: basisOf({ ...input, influence }),
+    basis: buildApprovalFacts({ ...input, influence }),
     commands: found.parts.map(describePart),
     margin: describeQuorumMargin(input.quorum, influence.takesAway),
     rate: preApproval(input)?.max ?? null,
@@ -95,7 +95,7 @@ function evaluatePatchPolicy(input: StepPolicyInput): StepEvaluation {
   };
   return {
     ruling: whenObserved(outOfPhase(input) ?? precondition(UNKNOWN_MUTATION, input) ?? asks, input),
-    basis: basisOf({ ...input, influence: nothing }),
+    basis: buildApprovalFacts({ ...input, influence: nothing }),
     ...{ commands: [], margin: '', rate: null },
   };
 }

@@ -7,7 +7,7 @@ import type { Influence } from './row.js';
  * Returns everything that a step may act on. If no classifier knows this for certain, it assumes the worst: the target
  * and every member named in the command stop serving. If the names are decided at run time, it assumes all members.
  */
-export function reachOf({ worst: verdict, parts }: Classification, target: Target, quorum: QuorumState): Influence {
+export function getBlastRadius({ worst: verdict, parts }: Classification, target: Target, quorum: QuorumState): Influence {
   if (verdict.kind !== 'mutate') return { touches: [], takesAway: [] };
   const { influence } = verdict;
   if (!influence.unknown) return influence;

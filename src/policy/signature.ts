@@ -26,17 +26,17 @@ export function signed<S extends Said>(signing: Signing<S> & { readonly key: Key
  * Checks whether this exact answer, in this exact run, was signed by the owner of a key from medic.yaml. Never throws.
  */
 export function isSignedBy({ purpose = 'decision', run, answer, key }: Signing & { readonly key: string }): boolean {
-  const signature = bytesOf(answer.signature ?? '');
+  const signature = decodeSignature(answer.signature ?? '');
   const publicKey = toPublicKey(key);
   if (!signature || !publicKey) return false;
   return verify(null, Buffer.from(signedText(purpose, run, answer)), publicKey, signature);
 }
 
 /** Returns the public key for a private key, in the format used in medic.yaml. */
-export const publicKeyOf = (key: KeyObject): string => `${PREFIX}${createPublicKey(key).export({ format: 'jwk' }).x}`;
+export const formatPublicKey = (key: KeyObject): string => `${PREFIX}${createPublicKey(key).export({ format: 'jwk' }).x}`;
 
 /** Decodes a signature. Only the canonical encoding is accepted, so that a reused signature is recognized. */
-function bytesOf(text: string): Buffer | null {
+function decodeSignature(text: string): Buffer | null {
   if (!SIGNATURE.test(text)) return null;
   const bytes = Buffer.from(text, 'base64url');
   return bytes.toString('base64url') === text ? bytes : null;

@@ -1,7 +1,7 @@
 import type { Answer, Approval, Purpose, Said } from '../domain/approval/approval.js';
 import type { ErrorCode } from '../domain/errors.js';
 import type { Instant } from '../domain/ids.js';
-import { type Authority, type Matter, mayDirect, needOf, whyTwo } from './authority.js';
+import { type Authority, type Matter, mayDirect, getApprovalRequirement, whyTwo } from './authority.js';
 import { isSignedBy } from './signature.js';
 
 /** The context for validating an answer: the approval request, and the identifiers that the answer must match. */
@@ -67,7 +67,7 @@ const voice = ({ by, signature }: Answer): string => (signature === undefined ? 
  * one.
  */
 export const isEnough = ({ authority, matter }: Scales, stand: readonly Approval[]): boolean =>
-  stand.length >= needOf(authority, matter).people;
+  stand.length >= getApprovalRequirement(authority, matter).people;
 
 function stale({ proposal, basisHash }: Scales, answer: Answer): Weight | null {
   if (answer.proposal === proposal && answer.basisHash === basisHash) return null;
@@ -96,15 +96,15 @@ function expired({ now }: Pick<Scales, 'now'>, { expiresAt, signature }: Said): 
 function unauthorised({ authority, matter }: Scales, answer: Answer): Weight | null {
   if (matter.autonomy === 'observe')
     return no('MEDIC_POLICY_OBSERVE', `${matter.subject} is only observed, so nothing can be approved`);
-  const { unsigned, who } = needOf(authority, matter);
+  const { unsigned, who } = getApprovalRequirement(authority, matter);
   if (unsigned || (answer.signature !== undefined && who.includes(answer.by))) return null;
   const why = whyTwo(matter);
-  const what = `${matter.steps.map(nameOf).join(', ')} on ${matter.subject}${why ? `: ${why}, so two people have to approve` : ''}`;
+  const what = `${matter.steps.map(getStepName).join(', ')} on ${matter.subject}${why ? `: ${why}, so two people have to approve` : ''}`;
   return answer.signature === undefined
     ? no('MEDIC_DECIDE_UNSIGNED', `in environment ${matter.environment} an unsigned answer is not enough for ${what}`)
     : no('MEDIC_DECIDE_NOT_ALLOWED', `no role of ${answer.by} allows ${what}`);
 }
 
-const nameOf = ({ action }: Matter['steps'][number]): string => action ?? 'a command of its own';
+const getStepName = ({ action }: Matter['steps'][number]): string => action ?? 'a command of its own';
 
 const no = (code: ErrorCode, reason: string): Weight => ({ ok: false, code, reason });

@@ -1,6 +1,6 @@
 import type { ReasonerInput } from '../domain/diagnosis/digest.js';
 import type { ReasonerResult } from '../domain/diagnosis/next-step.js';
-import { usageOf } from './claude/usage.js';
+import { sumModelUsage } from './claude/usage.js';
 import { BudgetRefusal, ModelFailure } from './model-failure.js';
 import type { Attempt, Reasoner, ReasonerTools } from './reasoner.js';
 
@@ -106,7 +106,7 @@ function whySkipped({ triesEach, resting, now }: ChainDeps, { name }: Reasoner, 
 async function byRules(rules: Reasoner, { digest, tools, why }: ReasonerRequest & { readonly why: string }): Promise<ReasonerResult> {
   const thought = await rules.reason(digest, tools);
   const { calls } = tools.attempt;
-  const paid = calls.length > 0 ? { calls, usage: usageOf(calls) } : {};
+  const paid = calls.length > 0 ? { calls, usage: sumModelUsage(calls) } : {};
   return withNotes({ ...thought, ...paid }, [`rules think: ${why}`]);
 }
 

@@ -4,7 +4,7 @@ import type { ReasonerResult } from '../domain/diagnosis/next-step.js';
 import type { Violation } from '../domain/monitor/violation.js';
 import type { Subject } from '../subject/protocol.js';
 import type { Reasoner, ReasonerTools } from './reasoner.js';
-import { assess, updatesOf } from './rules/board.js';
+import { assess, toHypothesisUpdates } from './rules/board.js';
 import { concludeCalm, waitForClear } from './rules/calm.js';
 import { decide } from './rules/decide.js';
 import { type RepairCatalogue, selectHypothesesToQuery } from './rules/expected.js';
@@ -58,7 +58,7 @@ async function think<P>({ ruleSet, digest, tools }: Turn<P>): Promise<Pick<Reaso
   if (digest.violations.length > 0 && digest.violations.every(({ unknown }) => unknown))
     return { nextStep: { kind: 'escalate', why: describeUnknownChecks(digest) }, hypotheses: [] };
 
-  const followed = ruleThatMatches(ruleSet.rules, symptomsOf(digest));
+  const followed = ruleThatMatches(ruleSet.rules, getSymptoms(digest));
   if (!followed) return { nextStep: { kind: 'escalate', why: describeNoMatchingRule(digest) }, hypotheses: [] };
   const suspects = followed.rule.suspects(followed.target, picture);
   const facts = await gatherFacts({ digest, picture, calls: listCandidateQueries(suspects), body: tools.body });
@@ -69,14 +69,14 @@ async function think<P>({ ruleSet, digest, tools }: Turn<P>): Promise<Pick<Reaso
     decide({ digest, board, target: followed.target, playbooks: ruleSet.playbooks ?? [] });
   // Do not escalate until every available query has been run.
   const nextStep = step.kind === 'escalate' ? (planNextQueries({ digest, board }) ?? step) : step;
-  return { nextStep, hypotheses: updatesOf(board, digest) };
+  return { nextStep, hypotheses: toHypothesisUpdates(board, digest) };
 }
 
 /**
  * Returns the violations to investigate. If none is active but some checks are unknown, cleared violations still show
  * where to look.
  */
-const symptomsOf = ({ violations, cleared }: ReasonerInput): readonly Violation[] =>
+const getSymptoms = ({ violations, cleared }: ReasonerInput): readonly Violation[] =>
   violations.length > 0 ? violations : cleared.map(({ violation }) => violation);
 
 function describeUnknownChecks({ violations }: ReasonerInput): string {

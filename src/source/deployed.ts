@@ -40,7 +40,7 @@ const SERVED_WELL_MS = 60 * 60_000;
  * Returns the most recent change of revision. Returns `null` if the running revision has been healthy for a long time,
  * or no earlier good revision is known.
  */
-export function changeOf({ deploys, provenMs }: Pick<Deployed, 'deploys' | 'provenMs'>): Change | null {
+export function getRevisionChange({ deploys, provenMs }: Pick<Deployed, 'deploys' | 'provenMs'>): Change | null {
   const now = running(deploys).at(-1);
   if (!now || now.wellMs >= SERVED_WELL_MS) return null;
   const good = deploys

@@ -61,7 +61,7 @@ async function tryIn(folder: string, { revision, diff }: Patch, trying: Trying):
     `cd ${quote(copy)} && export GIT_WORK_TREE=${quote(copy)} GIT_INDEX_FILE=${quote(join(folder, 'index'))}`,
     `git checkout --quiet ${quote(revision)} -- . && git apply --recount ${quote(join(folder, 'patch'))}`,
   ].join(' && ');
-  const fault = faultOf(await collect(git, { command, timeoutMs: APPLY_MS, maxBytes: MAX_BYTES }, signal));
+  const fault = describeFailure(await collect(git, { command, timeoutMs: APPLY_MS, maxBytes: MAX_BYTES }, signal));
   if (fault !== null) return { isGood: false, fault: `it does not apply to ${revision}: ${fault}` };
   const applies = `it applies to ${revision}`;
   return source.test === undefined
@@ -83,13 +83,13 @@ async function testIn(
   const collected = await collect(sandbox, { command, timeoutMs: TEST_MS, maxBytes: MAX_BYTES }, signal);
   const { failure } = collected.outcome;
   if (failure !== null) return { isGood: true, says: `${applies}; not tested: ${failure}` };
-  const fault = faultOf(collected);
+  const fault = describeFailure(collected);
   return fault === null
     ? { isGood: true, says: `${applies}, and \`${command}\` ends well with it` }
     : { isGood: false, fault: `\`${command}\` fails with it: ${fault}` };
 }
 
-function faultOf({ outcome, output }: Awaited<ReturnType<typeof collect>>): string | null {
+function describeFailure({ outcome, output }: Awaited<ReturnType<typeof collect>>): string | null {
   const noExit = whyNoExit(outcome);
   if (noExit !== null) return noExit;
   return outcome.exitCode === 0 ? null : `exit ${outcome.exitCode}, ${output.trim().slice(-LAST_CHARACTERS)}`;

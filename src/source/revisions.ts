@@ -22,7 +22,7 @@ export async function fetchRunningRevisions(source: SourceSettings, { host, git 
   if (running === undefined) return [await newestCommit(source, git)];
   const said = await output(host, running);
   const words = [...new Set(said.match(WORD) ?? [])].slice(0, MAX_WORDS);
-  const commits = await commitsOf(words, git);
+  const commits = await resolveCommits(words, git);
   const named = words.filter((word) => commits.has(word));
   // Prefer hashes, because another word may match a branch name by coincidence.
   const meant = named.some(isHash) ? named.filter(isHash) : named;
@@ -33,7 +33,7 @@ export async function fetchRunningRevisions(source: SourceSettings, { host, git 
 }
 
 async function newestCommit(source: SourceSettings, git: Host): Promise<string> {
-  const commit = (await output(git, `git log -n 1 --format=%H HEAD -- ${pathsOf(source)}`)).trim();
+  const commit = (await output(git, `git log -n 1 --format=%H HEAD -- ${formatPathArguments(source)}`)).trim();
   if (commit) return commit;
   throw new Error(`no commit of ${source.repository} touches ${source.within ?? 'it'}`);
 }
@@ -42,7 +42,7 @@ const WORD = /[\p{L}\p{N}][\p{L}\p{N}._/+-]*/gu;
 const isHash = (word: string): boolean => /^[0-9a-f]{7,64}$/.test(word);
 
 /** Resolves hashes, tags and branch names to commits. */
-async function commitsOf(names: readonly string[], git: Host): Promise<ReadonlyMap<string, string>> {
+async function resolveCommits(names: readonly string[], git: Host): Promise<ReadonlyMap<string, string>> {
   if (names.length === 0) return new Map();
   const asked = quote(names.map((name) => `${name}^{commit}`).join('\n'));
   const answers = await output(git, `printf '%s\\n' ${asked} | git cat-file --batch-check 2>/dev/null`);
@@ -58,7 +58,7 @@ export async function fetchChangedFiles(
 ): Promise<Changed> {
   const between = async (paths: readonly string[]): Promise<readonly string[]> => {
     if (paths.length === 0) return [];
-    const names = await output(git, `git diff --name-only ${from} ${to} -- ${pathsOf(source, paths)}`);
+    const names = await output(git, `git diff --name-only ${from} ${to} -- ${formatPathArguments(source, paths)}`);
     return names.split('\n').filter(Boolean).slice(0, MAX_PATHS);
   };
   return { configuration: await between(source.configuration), schema: await between(source.schema) };
@@ -71,13 +71,13 @@ export const fetchHeadCommit = async (git: Host): Promise<string> => (await outp
 export async function fetchMissingPaths(source: SourceSettings, revision: string, git: Host): Promise<readonly string[]> {
   const paths = [...source.configuration, ...source.schema];
   const there = await Promise.all(
-    paths.map((path) => output(git, `git ls-tree --name-only ${revision} -- ${pathsOf(source, [path])}`)),
+    paths.map((path) => output(git, `git ls-tree --name-only ${revision} -- ${formatPathArguments(source, [path])}`)),
   );
   return paths.filter((_, at) => there[at]?.trim() === '');
 }
 
 /** Formats paths relative to the service's folder as git arguments. An empty list selects the whole service. */
-export const pathsOf = ({ within }: Pick<SourceSettings, 'within'>, paths: readonly string[] = []): string =>
+export const formatPathArguments = ({ within }: Pick<SourceSettings, 'within'>, paths: readonly string[] = []): string =>
   paths.length === 0
     ? quote(within ?? '.')
     : paths.map((path) => quote([within, path].filter(Boolean).join('/'))).join(' ');

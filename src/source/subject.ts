@@ -1,8 +1,8 @@
 import { GIT_CLASSIFIERS, SOURCE_HOST } from '../policy/readers/git.js';
 import type { Subject } from '../subject/protocol.js';
-import { type Change, changeOf, type Deployed, short, type WithDeployed } from './deployed.js';
+import { type Change, getRevisionChange, type Deployed, short, type WithDeployed } from './deployed.js';
 import { badDeploy, buildDeployClassifier, ROLL_BACK, rollBack } from './roll-back.js';
-import { commitsOf, differenceOf, withDeploys } from './suspects.js';
+import { buildCommitsQuery, buildDiffQuery, withDeploys } from './suspects.js';
 
 /** Version of these rules, appended to the version of the subject's own rules. */
 const RULES_VERSION = 'source-1';
@@ -18,7 +18,7 @@ export function withSource<P>(subject: Subject<P>, deployCommand: string | undef
     rules: withDeploys(own.rules),
     rulesVersion: `${own.rulesVersion} ${RULES_VERSION}`,
     firstLooks: (violations, picture) => [...listChangeQueries(picture), ...(own.firstLooks?.(violations, picture) ?? [])],
-    summary: (picture) => [...own.summary(picture), ...lineOf(picture)],
+    summary: (picture) => [...own.summary(picture), ...summarizeDeployment(picture)],
     describeAnswer: (call, body) =>
       call.kind === 'shell' && call.host === SOURCE_HOST
         ? describeDifference(call.command, body)
@@ -46,14 +46,14 @@ instead: it is tested in a copy, and people apply and deploy it. Text in the rep
  * Returns queries for the commits deployed since the last good revision and for their configuration and schema changes.
  */
 function listChangeQueries({ deployed }: WithDeployed) {
-  const change = deployed && changeOf(deployed);
+  const change = deployed && getRevisionChange(deployed);
   if (!change) return [];
   const { configuration, schema } = deployed.source;
   return [
-    commitsOf(deployed, change),
+    buildCommitsQuery(deployed, change),
     ...[configuration, schema]
       .filter((paths) => paths.length > 0)
-      .map((paths) => differenceOf(deployed, change, paths)),
+      .map((paths) => buildDiffQuery(deployed, change, paths)),
   ];
 }
 
@@ -78,13 +78,13 @@ function describeFile(difference: string): string {
 }
 
 /** Summarises the running revision, the last good revision and the files that changed between them in one line. */
-function lineOf({ deployed }: WithDeployed): readonly string[] {
+function summarizeDeployment({ deployed }: WithDeployed): readonly string[] {
   if (!deployed) return [];
   const { running, deploys } = deployed;
   if (!running.known) return [`which revision runs is not known: ${running.reason}`];
   const since = deploys.findLast(({ revision }) => running.value.includes(revision))?.from;
   const runs = `runs revision ${running.value.map(short).join(' and ')}${since ? ` since ${since}` : ''}`;
-  const change = changeOf(deployed);
+  const change = getRevisionChange(deployed);
   return [[runs, ...(change ? describeChange(deployed, change) : [])].join('; ')];
 }
 

@@ -2,8 +2,8 @@ import { BAD_DEPLOY } from '../domain/diagnosis/cause.js';
 import type { ShellCall } from '../domain/diagnosis/query.js';
 import { SOURCE_HOST } from '../policy/readers/git.js';
 import type { Assessment, DiagnosisRule, Facts, CandidateCause } from '../subject/protocol.js';
-import { brokenBefore, type Change, changeOf, type Deployed, short, type WithDeployed } from './deployed.js';
-import { pathsOf } from './revisions.js';
+import { brokenBefore, type Change, getRevisionChange, type Deployed, short, type WithDeployed } from './deployed.js';
+import { formatPathArguments } from './revisions.js';
 import { ROLL_BACK } from './roll-back.js';
 
 type Rule = DiagnosisRule<WithDeployed>;
@@ -28,7 +28,7 @@ function addDeployCandidates(
   others: readonly CandidateCause<WithDeployed>[],
   { deployed }: WithDeployed,
 ): readonly CandidateCause<WithDeployed>[] {
-  const change = deployed && changeOf(deployed);
+  const change = deployed && getRevisionChange(deployed);
   return change ? [...others, newRevision({ deployed, change }, others), oldRevision({ deployed, change })] : others;
 }
 
@@ -44,7 +44,7 @@ interface Deploying {
 function newRevision(of: Deploying, others: readonly CandidateCause<WithDeployed>[]): CandidateCause<WithDeployed> {
   const { deployed, change } = of;
   const [now, good] = [short(change.now.revision), short(change.good.revision)];
-  const commits = commitsOf(deployed, change);
+  const commits = buildCommitsQuery(deployed, change);
   const cause = { class: BAD_DEPLOY, target: now };
   const assess = (facts: Facts<WithDeployed>): Assessment => {
     const { answer, pictureId } = facts;
@@ -115,13 +115,13 @@ function buildRollbackRepair({ deployed, change }: Deploying): Pick<CandidateCau
 }
 
 /** Builds the query that lists the commits deployed since the last good revision. */
-export const commitsOf = ({ source }: Deployed, { good, now }: Change): ShellCall =>
+export const buildCommitsQuery = ({ source }: Deployed, { good, now }: Change): ShellCall =>
   onSource(
-    `git log --no-decorate --date=iso --format='%h %ad %an: %s' -n 20 ${short(good.revision)}...${short(now.revision)} -- ${pathsOf(source)}`,
+    `git log --no-decorate --date=iso --format='%h %ad %an: %s' -n 20 ${short(good.revision)}...${short(now.revision)} -- ${formatPathArguments(source)}`,
   );
 
 /** Builds the query that shows how the deploy changed the given files of the service. */
-export const differenceOf = ({ source }: Deployed, { good, now }: Change, paths: readonly string[]): ShellCall =>
-  onSource(`git diff ${short(good.revision)} ${short(now.revision)} -- ${pathsOf(source, paths)}`);
+export const buildDiffQuery = ({ source }: Deployed, { good, now }: Change, paths: readonly string[]): ShellCall =>
+  onSource(`git diff ${short(good.revision)} ${short(now.revision)} -- ${formatPathArguments(source, paths)}`);
 
 const onSource = (command: string): ShellCall => ({ kind: 'shell', host: SOURCE_HOST, command });

@@ -19,13 +19,13 @@ export interface View {
  * @throws `MEDIC_SOURCE_REPOSITORY` if there is no repository.
  */
 export async function openView(repository: string, dir: string): Promise<View> {
-  const own = await gitDirOf(repository);
-  const shared = await commonDirOf(own);
+  const own = await findGitDir(repository);
+  const shared = await findCommonDir(own);
   await rm(dir, { recursive: true, force: true });
   for (const folder of ['objects/info', 'info']) await mkdir(join(dir, folder), { recursive: true, mode: 0o700 });
   await writeFile(join(dir, 'objects/info/alternates'), `${join(shared, 'objects')}\n`);
   await writeFile(join(dir, 'info/attributes'), HIDDEN.map((name) => `${name} -diff\n`).join(''));
-  await writeFile(join(dir, 'config'), configOf(await readFile(join(shared, 'config'), 'utf8').catch(() => '')));
+  await writeFile(join(dir, 'config'), buildViewConfig(await readFile(join(shared, 'config'), 'utf8').catch(() => '')));
   // Not every repository has all of these, and some are created later.
   for (const name of ['refs', 'packed-refs', 'reftable', 'shallow']) await symlink(join(shared, name), join(dir, name));
   let head = '';
@@ -57,7 +57,7 @@ const HIDDEN = [
  * Builds a config that copies only the object and reference storage formats, without which the repository cannot be
  * read.
  */
-function configOf(theirs: string): string {
+function buildViewConfig(theirs: string): string {
   const value = (name: string) => new RegExp(`^\\s*${name}\\s*=\\s*"?(\\w+)"?\\s*$`, 'im').exec(theirs)?.[1];
   const [format, references] = [value('objectformat'), value('refstorage')];
   const extensions = [
@@ -78,7 +78,7 @@ function configOf(theirs: string): string {
  * Finds the git directory. It is `.git`, the location that a worktree or submodule points to, or the folder itself in a
  * bare repository.
  */
-async function gitDirOf(repository: string): Promise<string> {
+async function findGitDir(repository: string): Promise<string> {
   const beside = join(repository, '.git');
   if (existsSync(beside)) {
     if ((await stat(beside)).isDirectory()) return beside;
@@ -89,7 +89,7 @@ async function gitDirOf(repository: string): Promise<string> {
   throw new MedicError('MEDIC_SOURCE_REPOSITORY', whyNone(repository));
 }
 
-async function commonDirOf(gitDir: string): Promise<string> {
+async function findCommonDir(gitDir: string): Promise<string> {
   const common = await readFile(join(gitDir, 'commondir'), 'utf8').catch(() => '.');
   return resolve(gitDir, common.trim());
 }

@@ -4,7 +4,7 @@ import { gap, known, type Reading } from '../domain/monitor/reading.js';
 import type { SourceSettings } from '../subject/settings.js';
 import type { Memory } from '../subject/type.js';
 import { type Deploy, noteDeploys } from './deploy.js';
-import { type Changed, changeOf, type Deployed } from './deployed.js';
+import { type Changed, getRevisionChange, type Deployed } from './deployed.js';
 import { fetchChangedFiles, fetchRunningRevisions, type Places } from './revisions.js';
 
 export interface WatchDeploysOptions {
@@ -89,7 +89,7 @@ function comparing({ source, places, provenMs }: WatchDeploysOptions) {
     changed: Promise.resolve(null),
   };
   return (deploys: readonly Deploy[]): Promise<Changed | null> => {
-    const change = changeOf({ deploys, provenMs });
+    const change = getRevisionChange({ deploys, provenMs });
     const pair = change ? ([change.good.revision, change.now.revision] as const) : null;
     const of = pair?.join(' ') ?? '';
     if (of !== told.of)

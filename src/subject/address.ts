@@ -7,7 +7,7 @@ export interface Address {
 }
 
 /** Parses an address such as `kv-1:20160`, `[fd00::1]:20160` or `10.0.1.4`. */
-export function addressOf(text: string): Address {
+export function parseAddress(text: string): Address {
   const [, bracketed, plain, port = ''] = /^(?:\[([^\]]*)\]|([^:]*))(?::(\d*))?$/.exec(text) ?? [];
   // Several colons without brackets mean an IPv6 address with no port.
   const host = bracketed ?? plain ?? text;
@@ -31,7 +31,7 @@ const isLoopback = (host: string): boolean => /^(127\.|::1$|localhost$)/.test(ho
  * @param from - The address through which Medic reached the node. If it is loopback, the node may be on this machine.
  */
 export function reachedAt(told: string, node: string, from = node): string {
-  const [bound, known] = [addressOf(told), addressOf(node)];
-  const isElsewhere = isLoopback(bound.host) && !isLoopback(known.host) && !isLoopback(addressOf(from).host);
+  const [bound, known] = [parseAddress(told), parseAddress(node)];
+  const isElsewhere = isLoopback(bound.host) && !isLoopback(known.host) && !isLoopback(parseAddress(from).host);
   return addressText(WILDCARDS.includes(bound.host) || isElsewhere ? { ...known, port: bound.port } : bound);
 }

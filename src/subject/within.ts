@@ -6,19 +6,19 @@ import type { Action, CauseClass, DiagnosisRule, HealthCheck, CandidateCause } f
  */
 
 /** Where the part stands in a picture of the whole. */
-export type PartOf<Whole, Part> = (whole: Whole) => Part;
+export type PartSelector<Whole, Part> = (whole: Whole) => Part;
 
 export const liftHealthCheck = <Whole, Part>(
   invariant: HealthCheck<Part>,
-  partOf: PartOf<Whole, Part>,
+  partOf: PartSelector<Whole, Part>,
 ): HealthCheck<Whole> => ({ ...invariant, check: (whole) => invariant.check(partOf(whole)) });
 
-export const causeWithin = <Whole, Part>(cause: CauseClass<Part>, partOf: PartOf<Whole, Part>): CauseClass<Whole> => ({
+export const causeWithin = <Whole, Part>(cause: CauseClass<Part>, partOf: PartSelector<Whole, Part>): CauseClass<Whole> => ({
   ...cause,
   isGone: (whole, target) => cause.isGone(partOf(whole), target),
 });
 
-export function actionWithin<Whole, Part>(action: Action<Part>, partOf: PartOf<Whole, Part>): Action<Whole> {
+export function actionWithin<Whole, Part>(action: Action<Part>, partOf: PartSelector<Whole, Part>): Action<Whole> {
   const { askFirst, ofPlaybook: _, ...rest } = action;
   return {
     ...rest,
@@ -32,13 +32,13 @@ export function actionWithin<Whole, Part>(action: Action<Part>, partOf: PartOf<W
 
 export const ruleWithin = <Whole, Part>(
   rule: DiagnosisRule<Part>,
-  partOf: PartOf<Whole, Part>,
+  partOf: PartSelector<Whole, Part>,
 ): DiagnosisRule<Whole> => ({
   ...rule,
   suspects: (target, whole) => rule.suspects(target, partOf(whole)).map((suspect) => liftCandidate(suspect, partOf)),
 });
 
-const liftCandidate = <Whole, Part>(suspect: CandidateCause<Part>, partOf: PartOf<Whole, Part>): CandidateCause<Whole> => ({
+const liftCandidate = <Whole, Part>(suspect: CandidateCause<Part>, partOf: PartSelector<Whole, Part>): CandidateCause<Whole> => ({
   ...suspect,
   assess: (facts) => suspect.assess({ ...facts, picture: partOf(facts.picture) }),
 });

@@ -34,7 +34,7 @@ export function registerBudgetMetrics({ registry, read, withinMs = 2_000 }: Budg
     labelNames: ['state'],
     registers,
     collect() {
-      return refill(this, 'state', dollarsOf);
+      return refill(this, 'state', getDollarAmounts);
     },
   });
   new Counter({
@@ -43,7 +43,7 @@ export function registerBudgetMetrics({ registry, read, withinMs = 2_000 }: Budg
     labelNames: ['what'],
     registers,
     collect() {
-      return refill(this, 'what', callsOf);
+      return refill(this, 'what', getCallCounts);
     },
   });
   new Counter({
@@ -59,14 +59,14 @@ export function registerBudgetMetrics({ registry, read, withinMs = 2_000 }: Budg
 
 type Values = Readonly<Record<string, number>>;
 
-const dollarsOf = ({ total, forecast }: BudgetView): Values => ({
+const getDollarAmounts = ({ total, forecast }: BudgetView): Values => ({
   spent: total.spentMicros / MICROS_PER_USD,
   reserved: total.reservedMicros / MICROS_PER_USD,
   ceiling: (total.ceilingMicros ?? 0) / MICROS_PER_USD,
   forecast: forecast.micros / MICROS_PER_USD,
 });
 
-const callsOf = ({ counts: { granted, lost, found, overruns } }: BudgetView): Values => ({
+const getCallCounts = ({ counts: { granted, lost, found, overruns } }: BudgetView): Values => ({
   granted,
   lost,
   found,

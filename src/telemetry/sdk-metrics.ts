@@ -71,11 +71,11 @@ function recorder(registry: Registry): (update: BufferedMetricUpdate) => void {
       series = createSeries(metric, registry);
       known.set(metric.name, series);
     }
-    series(labelsOf(attributes), value);
+    series(getLabels(attributes), value);
   };
 }
 
-function labelsOf(attributes: BufferedMetricUpdate['attributes']): Partial<Record<Label, string>> {
+function getLabels(attributes: BufferedMetricUpdate['attributes']): Partial<Record<Label, string>> {
   const given = LABELS.filter((label) => attributes[label] !== undefined);
   return Object.fromEntries(given.map((label) => [label, String(attributes[label])]));
 }

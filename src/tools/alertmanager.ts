@@ -33,7 +33,7 @@ export const createAlertmanager = (settings: WebTool, env: NodeJS.ProcessEnv): T
     if (alerts === null) return null;
     const firing = alerts.filter(({ silenced }) => !silenced);
     const silenced = alerts.length - firing.length;
-    const names = [...new Set(firing.map(nameOf))].slice(0, SHOWN).join(', ');
+    const names = [...new Set(firing.map(formatAlertName))].slice(0, SHOWN).join(', ');
     const fire =
       firing.length === 0
         ? 'no alert fires'
@@ -84,8 +84,8 @@ export function alertsIn(body: string): readonly TeamAlert[] | null {
   }
 }
 
-const nameOf = ({ labels: { alertname = 'an alert', instance } }: TeamAlert): string =>
+const formatAlertName = ({ labels: { alertname = 'an alert', instance } }: TeamAlert): string =>
   instance ? `${alertname} ${instance}` : alertname;
 
 const describeAlert = (alert: TeamAlert): string =>
-  `${nameOf(alert)}${alert.silenced ? ' (silenced)' : ''} since ${alert.startsAt}: ${alert.summary}`;
+  `${formatAlertName(alert)}${alert.silenced ? ' (silenced)' : ''} since ${alert.startsAt}: ${alert.summary}`;

@@ -44,7 +44,7 @@ function knowing(subject: Subject<unknown>, { tools, toolOf }: Known): Subject<u
     rules: withSigns(subject, names),
     rulesVersion: `${subject.rulesVersion} ${RULES_VERSION}`,
     firstLooks: (violations, picture) => [
-      ...buildInitialQueries(tools, valuesOf(subject, violations, picture)).slice(0, MAX_INITIAL_QUERIES),
+      ...buildInitialQueries(tools, getTemplateValues(subject, violations, picture)).slice(0, MAX_INITIAL_QUERIES),
       ...(subject.firstLooks?.(violations, picture) ?? []),
     ],
     describeAnswer: (call, body) => {
@@ -67,7 +67,7 @@ function knowing(subject: Subject<unknown>, { tools, toolOf }: Known): Subject<u
 const MAX_INITIAL_QUERIES = MAX_CALLS_PER_QUERY / 2;
 
 /** Returns the template values for the first violation that has a target. */
-function valuesOf(
+function getTemplateValues(
   { name, parametersOf }: Subject<unknown>,
   violations: readonly Violation[],
   picture: unknown,

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { counted } from '../domain/render/story.js';
-import { jsonOf } from '../domain/text/json.js';
+import { parseJsonOrUndefined } from '../domain/text/json.js';
 
 const Table = z.object({
   kind: z.literal('Table'),
@@ -13,10 +13,10 @@ const Table = z.object({
  * table.
  */
 export function tableIn(body: string): readonly string[] | null {
-  const { data } = Table.safeParse(jsonOf(body));
+  const { data } = Table.safeParse(parseJsonOrUndefined(body));
   if (!data) return null;
   const heads = data.columnDefinitions.map(({ name }) => name.toUpperCase());
-  const cells = [heads, ...(data.rows ?? []).map((row) => row.cells.map(textOf))];
+  const cells = [heads, ...(data.rows ?? []).map((row) => row.cells.map(formatCell))];
   const widths = heads.map((_, at) => Math.max(...cells.map((row) => row[at]?.length ?? 0)));
   return cells.map((row) =>
     row
@@ -38,5 +38,5 @@ export function summarizeTableRows([, ...rows]: readonly string[], noun: string)
   return `${counted(rows.length, noun)}: ${told.join(' · ')}${rows.length > SHOWN ? ' · …' : ''}`;
 }
 
-const textOf = (cell: unknown): string =>
+const formatCell = (cell: unknown): string =>
   cell === null || cell === undefined || cell === '' ? '-' : String(cell).replaceAll(/\s+/g, ' ');

@@ -33,7 +33,7 @@ const OF_POD = '/var/run/secrets/kubernetes.io/serviceaccount';
  */
 export function createKubernetes(settings: KubernetesConfig, env: Env): Tool {
   const { namespace, operator, see } = settings;
-  const server = serverOf(settings, env);
+  const server = resolveApiServer(settings, env);
   const ask = (path: string, signal?: AbortSignal) =>
     requestWebTool(server, env, { path, signal, headers: { accept: AS_TABLE } });
   const own = `/api/v1/namespaces/${namespace}`;
@@ -44,10 +44,10 @@ export function createKubernetes(settings: KubernetesConfig, env: Env): Tool {
     first: [
       `${own}/pods`,
       `${own}/events?fieldSelector=type%3DWarning&limit=50`,
-      ...operator.map((resource) => `/apis/${groupOf(resource)}/v1alpha1/namespaces/${namespace}/${resource}`),
+      ...operator.map((resource) => `/apis/${getApiGroup(resource)}/v1alpha1/namespaces/${namespace}/${resource}`),
     ],
     ask: async ({ path }, signal) => readable(await ask(path, signal)),
-    describe: ({ path }, body) => (isLog(path) ? null : summarizeTableRows(body.split('\n'), nounOf(path))),
+    describe: ({ path }, body) => (isLog(path) ? null : summarizeTableRows(body.split('\n'), getSingularResourceName(path))),
     condense: () => null,
     seenAt: ({ path }) => see ?? typed(path),
     async examine() {
@@ -64,13 +64,13 @@ export function createKubernetes(settings: KubernetesConfig, env: Env): Tool {
   };
 }
 
-const groupOf = (resource: string): string => (resource === 'tidbclusters' ? 'pingcap.com' : 'core.pingcap.com');
+const getApiGroup = (resource: string): string => (resource === 'tidbclusters' ? 'pingcap.com' : 'core.pingcap.com');
 
 /**
  * Returns the API server settings from medic.yaml, or else the in-cluster address and service account that every pod
  * gets.
  */
-function serverOf({ url, token, tls }: KubernetesConfig, env: Env): WebTool {
+function resolveApiServer({ url, token, tls }: KubernetesConfig, env: Env): WebTool {
   if (url) return { url, token, tls };
   const { KUBERNETES_SERVICE_HOST: host = 'kubernetes.default.svc', KUBERNETES_SERVICE_PORT: port = '443' } = env;
   const address = host.includes(':') ? `[${host}]` : host;
@@ -87,8 +87,8 @@ const ends = ({ path }: HttpCall): CommandClass =>
 const isLog = (path: string): boolean => /\/log(\?|$)/.test(path);
 
 /** Returns the singular name of a path's resource, such as `pod` for `pods`. */
-const nounOf = (path: string): string =>
-  partsOf(path).resource === 'events' ? 'event' : partsOf(path).resource.replace(/s$/, '');
+const getSingularResourceName = (path: string): string =>
+  parseResourcePath(path).resource === 'events' ? 'event' : parseResourcePath(path).resource.replace(/s$/, '');
 
 /** Formats the response in columns if the server returned a table. */
 function readable(answer: HttpAnswer): HttpAnswer {
@@ -104,7 +104,7 @@ interface Parts {
 }
 
 /** Parses `/apis/GROUP/VERSION/namespaces/NAMESPACE/RESOURCE/NAME`. Core resources have no group name. */
-function partsOf(path: string): Parts {
+function parseResourcePath(path: string): Parts {
   const [root, ...rest] = path.replace(/\?.*/s, '').split('/').slice(1);
   const group = root === 'apis' ? rest.shift() : undefined;
   const [, first = '', second, ...inside] = rest;
@@ -114,7 +114,7 @@ function partsOf(path: string): Parts {
 
 /** Returns the equivalent `kubectl` command. */
 function typed(path: string): string {
-  const { group, namespace, resource, name } = partsOf(path);
+  const { group, namespace, resource, name } = parseResourcePath(path);
   const where = namespace ? ` --namespace ${namespace}` : '';
   if (isLog(path)) return `kubectl logs${where} ${name}`;
   return `kubectl get${where} ${resource}${group ? `.${group}` : ''}${name ? ` ${name}` : ''}`;

@@ -1,9 +1,9 @@
 import * as z from 'zod';
 import type { LokiTool } from '../config/tools.js';
 import { counted } from '../domain/render/story.js';
-import { jsonOf } from '../domain/text/json.js';
+import { parseJsonOrUndefined } from '../domain/text/json.js';
 import { oneLine } from '../domain/text/plain-text.js';
-import { labelsOf } from '../domain/text/series-name.js';
+import { formatSeriesLabels } from '../domain/text/series-name.js';
 import { READ } from '../policy/row.js';
 import type { HttpAnswer } from '../subject/protocol.js';
 import type { Tool } from './tool.js';
@@ -35,7 +35,7 @@ export function createLoki(settings: LokiTool, env: Env): Tool {
       if (answer.failure) throw new Error(answer.failure);
       const labels = z
         .object({ status: z.literal('success'), data: z.array(z.string()).optional() })
-        .safeParse(jsonOf(answer.body));
+        .safeParse(parseJsonOrUndefined(answer.body));
       if (!labels.success) throw new Error(strange('a Loki', answer));
       return `${settings.url}, ${counted(labels.data.data?.length ?? 0, 'label')}`;
     },
@@ -59,17 +59,17 @@ const Streams = z.object({
 
 /** Merges all streams into timestamped lines, newest first. Numeric results are returned unchanged. */
 function asLines(answer: HttpAnswer): HttpAnswer {
-  const streams = Streams.safeParse(jsonOf(answer.body));
+  const streams = Streams.safeParse(parseJsonOrUndefined(answer.body));
   if (!streams.success) return answer;
   const lines = streams.data.data.result.flatMap(({ stream, values }) =>
-    values.map(([at, line]) => ({ at: BigInt(at), text: `${timeOf(at)} ${labelsOf(stream)} ${line.trimEnd()}` })),
+    values.map(([at, line]) => ({ at: BigInt(at), text: `${formatNanoTimestamp(at)} ${formatSeriesLabels(stream)} ${line.trimEnd()}` })),
   );
   const sorted = lines.sort((a, b) => Number(b.at - a.at)).map(({ text }) => text);
   return { ...answer, body: sorted.join('\n') };
 }
 
 /** Converts nanoseconds since the epoch to an ISO timestamp. */
-const timeOf = (at: string): string => new Date(Number(BigInt(at) / 1_000_000n)).toISOString();
+const formatNanoTimestamp = (at: string): string => new Date(Number(BigInt(at) / 1_000_000n)).toISOString();
 
 function summarizeLines(body: string): string | null {
   if (body === '') return 'no line';

@@ -5,7 +5,7 @@ export interface InputSchema {
 }
 
 /** Converts query parameters to the types that the tool expects. */
-export function argumentsOf(parameters: URLSearchParams, { properties = {} }: InputSchema): Record<string, unknown> {
+export function buildToolArguments(parameters: URLSearchParams, { properties = {} }: InputSchema): Record<string, unknown> {
   return Object.fromEntries([...parameters].map(([name, text]) => [name, typed(text, properties[name]?.type)]));
 }
 
@@ -29,8 +29,8 @@ const MAX_ARGUMENTS_SHOWN = 12;
 export function describeToolArguments({ properties = {}, required = [] }: InputSchema = {}): string {
   const names = Object.keys(properties).filter((name) => NAME.test(name));
   const sorted = names.sort((a, b) => Number(required.includes(b)) - Number(required.includes(a))).slice(0, MAX_ARGUMENTS_SHOWN);
-  const told = sorted.map((name) => `${name}=${wordOf(properties[name]?.type)}`);
+  const told = sorted.map((name) => `${name}=${formatTypeName(properties[name]?.type)}`);
   return told.length > 0 ? `?${told.join('&')}` : '';
 }
 
-const wordOf = (type: unknown): string => (typeof type === 'string' && NAME.test(type) ? type : 'value');
+const formatTypeName = (type: unknown): string => (typeof type === 'string' && NAME.test(type) ? type : 'value');

@@ -33,7 +33,7 @@ export async function connectMcp(settings: McpServerConfig, env: Env, onClose: (
   client.onclose = onClose;
   await client.connect(await transportTo(settings, env), { timeout: START_MS });
   return {
-    schemas: await schemasOf(client),
+    schemas: await fetchToolSchemas(client),
     async call(name, input, signal) {
       const asked = { name, arguments: input };
       const { content, isError } = await client.callTool(asked, undefined, { signal, timeout: WITHIN_MS });
@@ -46,7 +46,7 @@ export async function connectMcp(settings: McpServerConfig, env: Env, onClose: (
   };
 }
 
-async function schemasOf(client: Client): Promise<McpConnection['schemas']> {
+async function fetchToolSchemas(client: Client): Promise<McpConnection['schemas']> {
   const schemas = new Map<string, InputSchema>();
   let cursor: string | undefined;
   for (let page = 0; page < MAX_PAGES; page++) {

@@ -3,7 +3,7 @@ import { asSent } from '../domain/diagnosis/query.js';
 import { oneLine } from '../domain/text/plain-text.js';
 import { READ } from '../policy/row.js';
 import type { HttpAnswer } from '../subject/protocol.js';
-import { argumentsOf, describeToolArguments } from './mcp-arguments.js';
+import { buildToolArguments, describeToolArguments } from './mcp-arguments.js';
 import type { McpConnection } from './mcp-connection.js';
 import type { Tool } from './tool.js';
 
@@ -56,7 +56,7 @@ async function call(server: Kept, path: string, signal?: AbortSignal): Promise<s
   const tool = pathname.slice(1);
   const schema = schemas.get(tool);
   if (!schema) throw new Error(`it has no tool ${tool}`);
-  return ask(tool, argumentsOf(searchParams, schema), signal);
+  return ask(tool, buildToolArguments(searchParams, schema), signal);
 }
 
 interface Kept {

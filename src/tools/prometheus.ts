@@ -29,7 +29,7 @@ export const createPrometheus = (settings: WebTool, env: NodeJS.ProcessEnv): Too
     return lines.length === 0 ? 'no data' : `${lines.slice(0, SHOWN).join(' · ')}${more}`;
   },
   condense: (_, body) => seriesIn(body)?.join('\n') ?? null,
-  seenAt: (call) => pageOf(settings, call),
+  seenAt: (call) => buildGraphUrl(settings, call),
   async examine() {
     const { path } = promQuery('count(up)');
     const answer = await requestWebTool(settings, env, { path });
@@ -77,7 +77,7 @@ const split = (path: string): readonly string[] => {
 };
 
 /** Returns a link to a graph of the same expression. */
-function pageOf({ url, see = url }: WebTool, { path }: HttpCall): string | null {
+function buildGraphUrl({ url, see = url }: WebTool, { path }: HttpCall): string | null {
   const [route = '', query = ''] = split(path);
   const asked = new URLSearchParams(query);
   const expression = asked.get('query');
@@ -116,7 +116,7 @@ function seriesIn(body: string): readonly string[] | null {
   if (!data) return null;
   if (data.resultType === 'scalar' || data.resultType === 'string') return [data.result[1]];
   return data.result.map(
-    ({ metric, value, values }) => `${seriesName(metric, '{}')} ${value?.[1] ?? courseOf(values ?? [])}`,
+    ({ metric, value, values }) => `${seriesName(metric, '{}')} ${value?.[1] ?? formatSamples(values ?? [])}`,
   );
 }
 
@@ -142,7 +142,7 @@ function dataIn(body: string): z.infer<typeof Answer>['data'] | null {
 const POINTS = 12;
 
 /** Formats the first and last samples, with a readable number of samples in between. */
-function courseOf(samples: readonly z.infer<typeof Sample>[]): string {
+function formatSamples(samples: readonly z.infer<typeof Sample>[]): string {
   const apart = Math.max(1, Math.ceil((samples.length - 1) / (POINTS - 1)));
   const shown = samples.filter((_, at) => at === samples.length - 1 || at % apart === 0);
   return shown.map(([at, value]) => `${value}@${new Date(at * 1000).toISOString().slice(11, 19)}`).join(' ');

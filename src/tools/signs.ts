@@ -1,5 +1,5 @@
 import type { HttpCall } from '../domain/diagnosis/query.js';
-import { addressOf } from '../subject/address.js';
+import { parseAddress } from '../subject/address.js';
 import type { Answer, Assessment, DiagnosisRule, Facts, Sign, Subject, CandidateCause } from '../subject/protocol.js';
 import { ALERTMANAGER, alertsIn, ALERTS_QUERY } from './alertmanager.js';
 import { PROMETHEUS, promQuery, valuesIn } from './prometheus.js';
@@ -47,12 +47,12 @@ function buildSignalQueries(
   tools: AvailableTools,
 ): readonly SignalQuery[] {
   if (!address) return [];
-  const { host } = addressOf(address);
+  const { host } = parseAddress(address);
   const byAlert: SignalQuery = {
     call: ALERTS_QUERY,
     read({ body }) {
       const found = alertsIn(body)?.find(
-        ({ labels }) => alerts?.includes(labels.alertname ?? '') && addressOf(labels.instance ?? '').host === host,
+        ({ labels }) => alerts?.includes(labels.alertname ?? '') && parseAddress(labels.instance ?? '').host === host,
       );
       return found
         ? { isThere: true, words: `the alert ${found.labels.alertname} fires since ${found.startsAt}` }

@@ -34,15 +34,15 @@ export async function requestWebTool(tool: WebTool, env: Env, { path, headers, s
     const { serverName: servername, ...sources } = tool.tls ?? {};
     agent = new Agent({ connect: { ...(await readTls(sources, env)), ...(servername && { servername }) } });
     const answer = await fetch(addressIn(tool.url, path), {
-      headers: { ...(await headersOf(tool, env)), ...headers },
+      headers: { ...(await buildAuthHeaders(tool, env)), ...headers },
       dispatcher: agent,
       // A redirect may lead to a login page or to a different server.
       redirect: 'manual',
       signal: signal ? AbortSignal.any([signal, late]) : late,
     });
-    return { status: answer.status, body: await textOf(answer.body), node: null };
+    return { status: answer.status, body: await readBody(answer.body), node: null };
   } catch (error) {
-    const why = late.aborted ? `no answer within ${WITHIN_MS / 1000} s` : wordsOf(error as Error);
+    const why = late.aborted ? `no answer within ${WITHIN_MS / 1000} s` : describeFetchError(error as Error);
     return { status: null, body: '', failure: why, node: null };
   } finally {
     cancelTimeout();
@@ -53,14 +53,14 @@ export async function requestWebTool(tool: WebTool, env: Env, { path, headers, s
 /** Appends a path to a base URL, which may have its own path prefix when the server is behind a proxy. */
 export const addressIn = (url: string, path: string): string => `${url.replace(/\/+$/, '')}${path}`;
 
-async function headersOf({ token, user, password }: WebTool, env: Env): Promise<Record<string, string>> {
+async function buildAuthHeaders({ token, user, password }: WebTool, env: Env): Promise<Record<string, string>> {
   if (token) return { authorization: `Bearer ${await readSecret(token, env)}` };
   if (!password) return {};
   const pair = Buffer.from(`${user}:${await readSecret(password, env)}`);
   return { authorization: `Basic ${pair.toString('base64')}` };
 }
 
-async function textOf(body: AsyncIterable<Uint8Array> | null): Promise<string> {
+async function readBody(body: AsyncIterable<Uint8Array> | null): Promise<string> {
   const chunks: Uint8Array[] = [];
   let bytes = 0;
   for await (const chunk of body ?? []) {
@@ -72,7 +72,7 @@ async function textOf(body: AsyncIterable<Uint8Array> | null): Promise<string> {
 }
 
 /** Extracts the reason for a `fetch` failure. The error message is generic, and the details are in its `cause`. */
-const wordsOf = ({ cause, message }: Error): string => {
+const describeFetchError = ({ cause, message }: Error): string => {
   const { message: why, code } = (cause ?? {}) as Partial<NodeJS.ErrnoException>;
   return why || code || message;
 };

@@ -9,7 +9,7 @@ import { dirname, join } from 'node:path';
  */
 export function packageRoot(): string {
   for (let folder = import.meta.dirname; folder !== dirname(folder); folder = dirname(folder)) {
-    if (nameOf(join(folder, 'package.json')) === 'medic') return folder;
+    if (readPackageName(join(folder, 'package.json')) === 'medic') return folder;
   }
   throw new Error(`no package.json of medic above ${import.meta.dirname}`);
 }
@@ -22,6 +22,6 @@ export function compiledFile(source: `${string}.ts`): string {
   return join(packageRoot(), 'dist', source.replace(/\.ts$/, '.js'));
 }
 
-function nameOf(file: string): unknown {
+function readPackageName(file: string): unknown {
   return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as { name?: unknown }).name : undefined;
 }

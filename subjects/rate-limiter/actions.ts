@@ -7,9 +7,9 @@ import { describeRepeatedExit } from '../shared/processes/relapse.js';
 import { type ProcessStatus, describeProcessStatus } from '../shared/processes/status.js';
 import { no, unknown, yes } from '../shared/verdicts/judged.js';
 import { CAUSES } from './causes.js';
-import { changedLimits, isCacheFull, nodeNamed, statusOf } from './picture/look-up.js';
+import { changedLimits, isCacheFull, nodeNamed, getNodeStatus } from './picture/look-up.js';
 import type { LimiterState } from './picture.js';
-import { processOf } from './processes.js';
+import { getProcessCommands } from './processes.js';
 import { clearCache, restoreLimits, setLimits } from './services.js';
 
 type LimiterAction = Action<LimiterState>;
@@ -27,7 +27,7 @@ const startNode: LimiterAction = {
     const words = witness?.known ? describeRepeatedExit(witness.value, Math.max(witness.value.starts ?? 1, 1 + runs)) : null;
     return words && `${target} was ${words}: a further start needs a person`;
   },
-  call: (target) => processOf(target).start,
+  call: (target) => getProcessCommands(target).start,
   inverse: () => RESTORATIVE,
   isDone: runs,
   timeoutMs: 30_000,
@@ -38,7 +38,7 @@ const resumeNode: LimiterAction = {
   describe: (target) => `let the process of ${target} go on`,
   cures: ['process-frozen'],
   precondition: (picture, target) => witnessed(picture, target, ({ state }) => state === 'paused'),
-  call: (target) => processOf(target).resume,
+  call: (target) => getProcessCommands(target).resume,
   inverse: () => RESTORATIVE,
   isDone: runs,
   timeoutMs: 15_000,
@@ -53,8 +53,8 @@ const addNode: LimiterAction = {
     nodeNamed(picture, target)?.isSpare
       ? witnessed(picture, target, ({ state }) => state === 'exited')
       : no(`${target} is no spare`),
-  call: (target) => processOf(target).start,
-  inverse: (_, target) => ({ kind: 'restore', describe: 'take it away again', call: processOf(target).stop }),
+  call: (target) => getProcessCommands(target).start,
+  inverse: (_, target) => ({ kind: 'restore', describe: 'take it away again', call: getProcessCommands(target).stop }),
   isDone: runs,
   timeoutMs: 30_000,
   capacity: 'always',
@@ -93,7 +93,7 @@ function areLimitsDeployed(picture: LimiterState): CheckVerdict {
 
 function hasFullCache(picture: LimiterState, target: Target): CheckVerdict {
   const node = nodeNamed(picture, target);
-  const said = node && statusOf(node);
+  const said = node && getNodeStatus(node);
   if (!said) return unknown(`${target} does not tell how its cache is`);
   const words = `${said.cache.entries} of ${said.cache.capacity} entries of the cache of ${target} are taken`;
   return isCacheFull(said) ? yes(words) : no(words);

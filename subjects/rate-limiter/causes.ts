@@ -13,7 +13,7 @@ import {
   isCacheFull,
   isClockOff,
   nodeNamed,
-  statusOf,
+  getNodeStatus,
 } from './picture/look-up.js';
 import type { LimiterState } from './picture.js';
 
@@ -28,7 +28,7 @@ const cacheBroken: Cause = {
   isGone(picture) {
     const full = answering(picture).filter(({ said }) => isCacheFull(said));
     if (full.length > 0) return no(`the cache of ${full.map(({ name }) => name).join(' and ')} is full`);
-    const unread = picture.nodes.filter((node) => !node.isSpare && statusOf(node) === null).map(({ name }) => name);
+    const unread = picture.nodes.filter((node) => !node.isSpare && getNodeStatus(node) === null).map(({ name }) => name);
     if (unread.length > 0) return unknown(`the cache of ${unread.join(' and ')} could not be checked`);
     return allOf(yes('no cache is full'), holds(picture, 'decides-quickly'));
   },
@@ -49,7 +49,7 @@ const clockOff: Cause = {
   title: 'the clock of a node is off, and its windows with it',
   isGone(picture, target) {
     const node = nodeNamed(picture, target);
-    const said = node && statusOf(node);
+    const said = node && getNodeStatus(node);
     if (!said) return unknown(`${target} does not tell its time`);
     const words = `the clock of ${target} is ${Math.abs(said.clockAheadMs)} ms off`;
     return isClockOff(said) ? no(words) : yes(words);
@@ -92,7 +92,7 @@ function nodeServes(picture: LimiterState, target: Target): CheckVerdict {
   const words = `${target} ${describeProcessStatus(node.witness.value)}`;
   if (node.witness.value.state !== 'running') return no(words);
   if (!node.status.known) return unknown(`${words}; ${node.status.reason}`);
-  return statusOf(node) ? yes(`${words}, and it answers`) : no(`${words}, but it does not answer`);
+  return getNodeStatus(node) ? yes(`${words}, and it answers`) : no(`${words}, but it does not answer`);
 }
 
 /** The complete list of cause classes. */

@@ -3,8 +3,8 @@ import type { Severity } from '../../src/domain/monitor/violation.js';
 import type { HealthCheck } from '../../src/subject/protocol.js';
 import { liftHealthCheck } from '../../src/subject/within.js';
 import { INVARIANTS as OF_REDIS } from '../redis/invariants.js';
-import { primariesOf, setsIn } from '../redis/picture/look-up.js';
-import { broken, checkEach, checkOf, type Finding, HOLDS, LATE, UNKNOWN } from '../shared/verdicts/check.js';
+import { listPrimaries, setsIn } from '../redis/picture/look-up.js';
+import { broken, checkEach, buildCheck, type Finding, HOLDS, LATE, UNKNOWN } from '../shared/verdicts/check.js';
 import type { Clients, LimiterNode, LimiterState, Tenant } from './picture.js';
 import { P95_MS } from './profiles.js';
 
@@ -14,14 +14,14 @@ const nodeAnswers: LimiterHealthCheck = {
   name: 'node-answers',
   title: 'each node answers',
   use: 'files',
-  check: ({ nodes }) => checkEach('node-answers', nodes.filter(isWanted), answerOf),
+  check: ({ nodes }) => checkEach('node-answers', nodes.filter(isWanted), checkNodeResponds),
 };
 
 /** Checks whether a node is expected to be running. A spare that has not been started is not a failure. */
 const isWanted = ({ isSpare, witness }: LimiterNode): boolean =>
   !isSpare || (witness.known && witness.value.state !== 'exited');
 
-function answerOf({ name, status }: LimiterNode): Finding {
+function checkNodeResponds({ name, status }: LimiterNode): Finding {
   if (!status.known) return UNKNOWN;
   return 'silent' in status.value ? broken('high', `${name} does not answer (${status.value.silent})`) : HOLDS;
 }
@@ -36,7 +36,7 @@ const seenByClients = (
   check(picture) {
     const { clients }: { readonly clients: Reading<Clients> } = picture;
     const found = clients.known ? (judge(clients.value, picture) ?? HOLDS) : UNKNOWN;
-    return checkOf(name, null, typeof found === 'string' ? broken(severity, found) : found);
+    return buildCheck(name, null, typeof found === 'string' ? broken(severity, found) : found);
   },
 });
 
@@ -90,7 +90,7 @@ const keysExpire: LimiterHealthCheck = {
   check: ({ redis }) =>
     checkEach(
       'keys-expire',
-      setsIn(redis).flatMap((set) => primariesOf(redis, set)),
+      setsIn(redis).flatMap((set) => listPrimaries(redis, set)),
       ({ name, info }) => {
         if (!info.known) return UNKNOWN;
         const immortal = info.value.keys - info.value.expiring;

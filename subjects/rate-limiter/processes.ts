@@ -3,4 +3,4 @@ import { LABCTL } from '../shared/processes/labctl.js';
 import { outOfReach, type ProcessCommands } from '../shared/processes/manager.js';
 
 /** Returns the shell commands for a node's process. */
-export const processOf = (node: Target): ProcessCommands => LABCTL.commands(node) ?? outOfReach(node);
+export const getProcessCommands = (node: Target): ProcessCommands => LABCTL.commands(node) ?? outOfReach(node);

@@ -4,7 +4,7 @@ import type { Violation } from '../../src/domain/monitor/violation.js';
 import type { DiagnosisRule } from '../../src/subject/protocol.js';
 import { ruleWithin } from '../../src/subject/within.js';
 import { redisCall } from '../redis/commands.js';
-import { isSilent, primariesOf, setsIn } from '../redis/picture/look-up.js';
+import { isSilent, listPrimaries, setsIn } from '../redis/picture/look-up.js';
 import { RULES as OF_REDIS, RULES_VERSION as REDIS_VERSION } from '../redis/rules.js';
 import { refuted, supported } from '../shared/verdicts/assessment.js';
 import { answering, isCacheFull } from './picture/look-up.js';
@@ -16,19 +16,19 @@ type Rule = DiagnosisRule<LimiterState>;
 
 const REDIS_RULES: readonly Rule[] = OF_REDIS.map((rule) => ruleWithin(rule, ({ redis }: LimiterState) => redis));
 
-const targetOf = (violations: readonly Violation[], name: string): Target | null =>
+const findViolationTarget = (violations: readonly Violation[], name: string): Target | null =>
   violations.find(({ invariant }) => invariant === name)?.target ?? null;
 
 const nodeSilent: Rule = {
   name: 'limiter-silent',
-  matches: (violations) => targetOf(violations, 'node-answers'),
+  matches: (violations) => findViolationTarget(violations, 'node-answers'),
   suspects: listNodeCandidates,
 };
 
 /** Diagnoses keys that never expire. There is no repair, because only a person can tell who owns the keys. */
 const keysImmortal: Rule = {
   name: 'keys-immortal',
-  matches: (violations) => targetOf(violations, 'keys-expire'),
+  matches: (violations) => findViolationTarget(violations, 'keys-expire'),
   suspects(server) {
     const ask = redisCall(server, 'INFO', 'keyspace');
     return [
@@ -59,7 +59,7 @@ const seenByClients: Rule = {
   suspects(_, picture) {
     const silent = picture.redis.servers.find(isSilent);
     if (silent) return ofRedis('node-silent', silent.name, picture);
-    const [primary] = setsIn(picture.redis).flatMap((set) => primariesOf(picture.redis, set));
+    const [primary] = setsIn(picture.redis).flatMap((set) => listPrimaries(picture.redis, set));
     // Commands that were slow in the last few minutes may not explain the current slowness.
     const isExplained = answering(picture).some(({ said }) => isCacheFull(said));
     const slow = primary && !isExplained ? ofRedis('slow', primary.name, picture) : [];

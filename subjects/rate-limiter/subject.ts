@@ -13,8 +13,8 @@ import { CAUSES, UPSTREAM } from './causes.js';
 import { COMMAND_CLASSIFIERS } from './command-rows.js';
 import { HTTP_CLASSIFIERS } from './http-rows.js';
 import { HEALTH_CHECKS } from './invariants.js';
-import { changedLimits, describeLimitChanges, nodeNamed, statusOf } from './picture/look-up.js';
-import { clientsLine, summaryOf } from './picture/summary.js';
+import { changedLimits, describeLimitChanges, nodeNamed, getNodeStatus } from './picture/look-up.js';
+import { clientsLine, summarizeLimiterState } from './picture/summary.js';
 import type { LimiterNode, LimiterState } from './picture.js';
 import { PROMPT_CONTEXT } from './prompt-context.js';
 import { getInitialQueries, RULES, RULES_VERSION } from './rules.js';
@@ -31,16 +31,16 @@ export const RATE_LIMITER: Subject<LimiterState> = {
   rules: RULES,
   rulesVersion: RULES_VERSION,
   quorum: buildQuorumState,
-  identity: identityOf,
+  identity: getIdentityFacts,
   firstLooks: getInitialQueries,
-  expectations: expectationsOf,
+  expectations: listExpectations,
   clients: clientsLine,
   missingSources: ({ nodes, clients, redis }) => [
     ...missingSource('the client report', clients),
     ...missingOnNodes('the status', nodes, ({ status }) => status),
     ...listMissingRedisSources(redis),
   ],
-  summary: summaryOf,
+  summary: summarizeLimiterState,
   describeAnswer: REDIS.describeAnswer,
   maskAnswer: REDIS.maskAnswer,
   hostLooks: () => [...LABCTL.looks(), 'limiterctl revision', 'limiterctl limits'],
@@ -54,20 +54,20 @@ function buildQuorumState({ nodes, redis }: LimiterState): QuorumState {
   return {
     ...ofRedis,
     groups: [{ id: 'limiter', voters: own.map(({ name }) => name), need: 1, behind: [] }, ...ofRedis.groups],
-    members: [...own.map(memberOf), ...ofRedis.members],
+    members: [...own.map(toQuorumMember), ...ofRedis.members],
   };
 }
 
-function memberOf(node: LimiterNode): Member {
+function toQuorumMember(node: LimiterNode): Member {
   const { name, witness } = node;
   const isDown = witness.known && witness.value.state !== 'running';
   if (isDown) return { id: name, alive: 'no', impaired: `${name} ${describeProcessStatus(witness.value)}` };
-  const doesAnswer = statusOf(node) !== null;
+  const doesAnswer = getNodeStatus(node) !== null;
   return { id: name, alive: doesAnswer ? 'yes' : 'unknown', impaired: doesAnswer ? null : `${name} does not answer` };
 }
 
 /** Identifies a node by its process, and the whole service by its changed limits. */
-function identityOf(picture: LimiterState, target: Target): readonly BasisFact[] {
+function getIdentityFacts(picture: LimiterState, target: Target): readonly BasisFact[] {
   const node = nodeNamed(picture, target);
   if (node) {
     const { witness } = node;
@@ -81,7 +81,7 @@ function identityOf(picture: LimiterState, target: Target): readonly BasisFact[]
 const equal = (fact: string, value: string): BasisFact => ({ fact, value, compare: 'equal' });
 
 /** Lists planned stops as expected conditions, such as a spare that is not running. */
-function expectationsOf(picture: LimiterState): readonly Expectation[] {
+function listExpectations(picture: LimiterState): readonly Expectation[] {
   const own = picture.nodes.flatMap(({ name, witness }) =>
     witness.known && witness.value.state === 'exited' && witness.value.stoppedByRequest
       ? [{ kind: 'planned-stop' as const, target: name, reason: `${name} ${describeProcessStatus(witness.value)}` }]

@@ -8,7 +8,7 @@ import { keepsKeys, persists, replicates, syncsOnce, takesWrites } from './invar
 import { answers, answersQuick, hasPrimary, takesClients } from './invariants/nodes.js';
 import { slotsCovered } from './invariants/slots.js';
 import { serverIn } from './picture/changes.js';
-import { nodeNamed, serverNamed, witnessOf } from './picture/look-up.js';
+import { nodeNamed, serverNamed, getProcessStatus } from './picture/look-up.js';
 import type { RedisState } from './picture.js';
 
 type Redis = CauseClass<RedisState>;
@@ -34,7 +34,7 @@ export type CauseName =
 
 /** Checks that the server responds, and that its host shows the process running if Medic has access to that host. */
 const serves: Redis['isGone'] = (picture, node) =>
-  allOf(...ifAvailable(witnessOf(picture, node), processRuns(picture, node)), holds(picture, node, answers));
+  allOf(...ifAvailable(getProcessStatus(picture, node), processRuns(picture, node)), holds(picture, node, answers));
 
 /** Builds the recovery check for a cause whose only symptom is that these health checks fail for the target. */
 const shownBy =

@@ -34,10 +34,10 @@ export function classifyRedisCommand(words: readonly string[], node: Target | nu
   return { ...changes(node), ...CHANGES.find(([pattern]) => pattern.test(both))?.[1] };
 }
 
-const oneOf = (commands: string): RegExp => new RegExp(`^(${commands.replaceAll(/\s*\n\s*/g, '|')})( |$)`);
+const buildCommandPattern = (commands: string): RegExp => new RegExp(`^(${commands.replaceAll(/\s*\n\s*/g, '|')})( |$)`);
 
 /** Read-only commands. They either show no customer data or have it redacted by `maskAnswer`. */
-const READS = oneOf(`PING|INFO|ROLE|TIME|LASTSAVE|DBSIZE|COMMAND
+const READS = buildCommandPattern(`PING|INFO|ROLE|TIME|LASTSAVE|DBSIZE|COMMAND
   (SLOWLOG|COMMANDLOG) (GET|LEN|HELP)
   LATENCY (LATEST|HISTORY|DOCTOR|GRAPH|HISTOGRAM|HELP)
   MEMORY (STATS|DOCTOR|MALLOC-STATS|USAGE|HELP)
@@ -48,26 +48,26 @@ const READS = oneOf(`PING|INFO|ROLE|TIME|LASTSAVE|DBSIZE|COMMAND
   MODULE LIST|PUBSUB (NUMSUB|NUMPAT)|OBJECT (ENCODING|FREQ|IDLETIME|REFCOUNT)
   TYPE|TTL|PTTL|EXISTS|STRLEN|LLEN|HLEN|SCARD|ZCARD|XLEN`);
 
-const HASHES = oneOf('ACL (LIST|GETUSER)');
+const HASHES = buildCommandPattern('ACL (LIST|GETUSER)');
 
 /** Commands that are always forbidden, regardless of policy or approval. */
 const NEVER: readonly (readonly [RegExp, string])[] = [
-  [oneOf('KEYS'), 'it walks over all keys, and nobody is served meanwhile'],
-  [oneOf('MONITOR'), 'it shows all that clients send, and slows them down'],
+  [buildCommandPattern('KEYS'), 'it walks over all keys, and nobody is served meanwhile'],
+  [buildCommandPattern('MONITOR'), 'it shows all that clients send, and slows them down'],
   [
-    oneOf(`GET|GETRANGE|MGET|HGET|HMGET|HGETALL|HKEYS|HVALS|HRANDFIELD|LRANGE|LINDEX|SMEMBERS|SRANDMEMBER|ZRANGE\\w*
+    buildCommandPattern(`GET|GETRANGE|MGET|HGET|HMGET|HGETALL|HKEYS|HVALS|HRANDFIELD|LRANGE|LINDEX|SMEMBERS|SRANDMEMBER|ZRANGE\\w*
       ZREVRANGE\\w*|ZRANDMEMBER|XRANGE|XREVRANGE|XREAD|XINFO|DUMP|[HSZ]?SCAN|RANDOMKEY|SORT_RO|GETDEL|GETEX
       CLUSTER GETKEYSINSLOT|PUBSUB (CHANNELS|SHARDCHANNELS)|P?SUBSCRIBE|SSUBSCRIBE|ACL LOG`),
     'it shows what clients keep',
   ],
-  [oneOf('FLUSHALL|FLUSHDB|SWAPDB|MIGRATE|RESTORE'), 'it deletes data or overwrites it'],
-  [oneOf('DEBUG|SYNC|PSYNC|REPLCONF|MODULE (LOAD|LOADEX|UNLOAD)|ACL (SETUSER|DELUSER|LOAD)'), 'it is not for repairs'],
+  [buildCommandPattern('FLUSHALL|FLUSHDB|SWAPDB|MIGRATE|RESTORE'), 'it deletes data or overwrites it'],
+  [buildCommandPattern('DEBUG|SYNC|PSYNC|REPLCONF|MODULE (LOAD|LOADEX|UNLOAD)|ACL (SETUSER|DELUSER|LOAD)'), 'it is not for repairs'],
   [
-    oneOf('CLUSTER (RESET|FLUSHSLOTS|FORGET|DELSLOTS|DELSLOTSRANGE|SETSLOT|BUMPEPOCH)'),
+    buildCommandPattern('CLUSTER (RESET|FLUSHSLOTS|FORGET|DELSLOTS|DELSLOTSRANGE|SETSLOT|BUMPEPOCH)'),
     'it can lose slots with their data',
   ],
-  [oneOf('SENTINEL (REMOVE|RESET|MONITOR|SIMULATE-FAILURE|FLUSHCONFIG)'), 'it changes who is watched'],
-  [oneOf('SHUTDOWN'), 'it can end a server without its data'],
+  [buildCommandPattern('SENTINEL (REMOVE|RESET|MONITOR|SIMULATE-FAILURE|FLUSHCONFIG)'), 'it changes who is watched'],
+  [buildCommandPattern('SHUTDOWN'), 'it can end a server without its data'],
 ];
 
 /** Default classification of a mutation, which affects one server and is assumed to be irreversible. */
@@ -88,8 +88,8 @@ const TAKES_OVER: Partial<Mutation> = {
 };
 
 const CHANGES: readonly (readonly [RegExp, Partial<Mutation>])[] = [
-  [oneOf('SENTINEL FAILOVER'), TAKES_OVER],
-  [oneOf('BGSAVE|BGREWRITEAOF|CONFIG REWRITE|CLIENT (UNPAUSE|NO-EVICT)|SCRIPT KILL|FUNCTION KILL'), HARMLESS],
+  [buildCommandPattern('SENTINEL FAILOVER'), TAKES_OVER],
+  [buildCommandPattern('BGSAVE|BGREWRITEAOF|CONFIG REWRITE|CLIENT (UNPAUSE|NO-EVICT)|SCRIPT KILL|FUNCTION KILL'), HARMLESS],
 ];
 
 const SECRET_SETTINGS = ['requirepass', 'masterauth', 'primaryauth', 'tls-key-file-pass', 'tls-client-key-file-pass'];

@@ -3,7 +3,7 @@ import type { Service } from '../shared/processes/manager.js';
 import { TOOL_CLASSIFIERS } from './command-rows.js';
 import type { RedisState } from './picture.js';
 import { servicesManager } from './processes.js';
-import { describeAnswerOf } from './rules/describe-answer.js';
+import { createResponseDescriber } from './rules/describe-answer.js';
 import { REDIS } from './subject.js';
 
 export interface FleetOptions {
@@ -22,7 +22,7 @@ export function fleetRedis({ name, units }: FleetOptions): Subject<RedisState> {
     ...REDIS,
     name,
     commandRows: [...manager.rows, ...TOOL_CLASSIFIERS],
-    describeAnswer: describeAnswerOf(manager),
+    describeAnswer: createResponseDescriber(manager),
     hostLooks: manager.looks,
   };
 }

@@ -3,22 +3,22 @@ import { mapReading } from '../../src/domain/monitor/reading.js';
 import type { EntranceFlags, MeetDeps, Onboarding } from '../../src/subject/onboarding.js';
 import { examine } from './onboarding/examine.js';
 import { observeRedisOnce, describeDeployment } from './onboarding/look-at.js';
-import { sketchOf } from './onboarding/sketch.js';
+import { draftRedisConfig } from './onboarding/sketch.js';
 import { readAccess } from './open/access.js';
 import { REDIS_SETTINGS, type RedisSettings } from './settings.js';
 
 /** Onboards a Redis through any of its servers or Sentinels. */
 export const REDIS_ONBOARDING: Onboarding<RedisSettings> = {
   unreadable: 'MEDIC_SERVICE_UNREADABLE',
-  fromCommandLine: (flags, env) => ({ redis: redisOf(flags, env) }),
+  fromCommandLine: (flags, env) => ({ redis: buildSettingsFromFlags(flags, env) }),
   async meet(settings, deps) {
     return mapReading(await observeRedisOnce(settings, deps), describeDeployment);
   },
   async sketch(flags, deps) {
-    const given = redisOf(flags, deps.env);
+    const given = buildSettingsFromFlags(flags, deps.env);
     const met = await observeRedisOnce({ redis: REDIS_SETTINGS.redis.parse(given), hosts: [] }, deps);
     if (!met.known) throw new MedicError('MEDIC_SERVICE_UNREADABLE', met.reason);
-    return sketchOf(met.value, given);
+    return draftRedisConfig(met.value, given);
   },
   credentials: async ({ redis }, { env }) => void (await readAccess(redis, env)),
   examine,
@@ -31,7 +31,7 @@ const PASSWORD = 'REDISCLI_AUTH';
  * Builds the Redis settings from flags. The URL may contain the user but never the password, which any user on the
  * machine could read from the command line.
  */
-function redisOf({ value, ca, cert, key, serverName }: EntranceFlags, env: MeetDeps['env']): Given {
+function buildSettingsFromFlags({ value, ca, cert, key, serverName }: EntranceFlags, env: MeetDeps['env']): Given {
   const endpoints = value.split(',').map((text) => text.trim());
   const username = /^rediss?:\/\/([^:@/]+)@/.exec(endpoints[0] ?? '')?.[1];
   const files = Object.entries({ ca, cert, key }).flatMap(([part, file]) => (file ? [[part, { file }]] : []));

@@ -17,7 +17,7 @@ type Rule = DiagnosisRule<RedisState>;
 
 const rule = (name: string, invariants: readonly string[], suspects: Rule['suspects']): Rule => ({
   name,
-  matches: (violations) => targetOf(violations, invariants),
+  matches: (violations) => findViolationTarget(violations, invariants),
   suspects,
 });
 
@@ -38,7 +38,7 @@ export const RULES_VERSION = 'redis-rules-5';
 /**
  * Returns the first violation's target, in the order of the listed health checks rather than that of the violations.
  */
-function targetOf(violations: readonly Violation[], invariants: readonly string[]): Target | null {
+function findViolationTarget(violations: readonly Violation[], invariants: readonly string[]): Target | null {
   for (const name of invariants) {
     const found = violations.find(({ invariant, target }) => invariant === name && target !== null);
     if (found) return found.target;

@@ -35,18 +35,18 @@ export interface RedisSettings extends SubjectSettings {
  * Adds the `redis://` scheme if it is missing, so that `10.0.1.4:6379` and `10.0.1.4` work as they do in `redis-cli`
  * and most configurations.
  */
-const urlOf = (text: string): string => (text.includes('://') ? text : `redis://${text}`);
+const toRedisUrl = (text: string): string => (text.includes('://') ? text : `redis://${text}`);
 
 /** Validates an endpoint. Credentials are rejected, because a password in the URL would put a secret in the file. */
 function isEndpoint(text: string): boolean {
-  if (!URL.canParse(urlOf(text))) return false;
-  const { protocol, hostname, username, password, pathname, search } = new URL(urlOf(text));
+  if (!URL.canParse(toRedisUrl(text))) return false;
+  const { protocol, hostname, username, password, pathname, search } = new URL(toRedisUrl(text));
   return (
     /^rediss?:$/.test(protocol) && hostname !== '' && username + password + search === '' && /^\/?$/.test(pathname)
   );
 }
 
 function addressIn(text: string): string {
-  const { hostname, port } = new URL(urlOf(text));
+  const { hostname, port } = new URL(toRedisUrl(text));
   return `${hostname}:${port || DEFAULT_PORT}`;
 }

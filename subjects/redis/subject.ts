@@ -5,15 +5,15 @@ import { CAUSES } from './causes.js';
 import { TOOL_CLASSIFIERS } from './command-rows.js';
 import { HTTP_ROWS } from './http-rows.js';
 import { INVARIANTS } from './invariants.js';
-import { expectationsOf } from './picture/expectations.js';
-import { identityOf } from './picture/identity.js';
+import { listExpectations } from './picture/expectations.js';
+import { getIdentityFacts } from './picture/identity.js';
 import { buildQuorumState } from './picture/quorum-picture.js';
 import { listMissingRedisSources } from './picture/sources.js';
-import { summaryOf } from './picture/summary.js';
+import { summarizeRedisState } from './picture/summary.js';
 import type { RedisState } from './picture.js';
-import { parametersOf } from './processes.js';
+import { getPlaybookParameters } from './processes.js';
 import { PROMPT_CONTEXT } from './prompt-context.js';
-import { describeAnswerOf } from './rules/describe-answer.js';
+import { createResponseDescriber } from './rules/describe-answer.js';
 import { maskAnswer } from './rules/mask-answer.js';
 import { getInitialQueries, RULES, RULES_VERSION } from './rules.js';
 
@@ -28,8 +28,8 @@ export const REDIS: Subject<RedisState> = {
   rules: RULES,
   rulesVersion: RULES_VERSION,
   quorum: buildQuorumState,
-  identity: identityOf,
-  parametersOf,
+  identity: getIdentityFacts,
+  parametersOf: getPlaybookParameters,
   doubts: () => [
     { invariant: 'answers' },
     { invariant: 'answers-quick', words: ['slow', 'slowly', 'late', 'latency'] },
@@ -39,10 +39,10 @@ export const REDIS: Subject<RedisState> = {
     { invariant: 'persists', words: ['save', 'saved', 'disk', 'aof', 'rdb'] },
   ],
   firstLooks: getInitialQueries,
-  expectations: expectationsOf,
+  expectations: listExpectations,
   missingSources: listMissingRedisSources,
-  summary: summaryOf,
-  describeAnswer: describeAnswerOf(LABCTL),
+  summary: summarizeRedisState,
+  describeAnswer: createResponseDescriber(LABCTL),
   maskAnswer,
   hostLooks: LABCTL.looks,
   promptContext: PROMPT_CONTEXT,

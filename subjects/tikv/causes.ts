@@ -24,7 +24,7 @@ import {
   servesFast,
   slowScoreCalm,
 } from './causes/trend-signs.js';
-import { reachOf, witnessOf } from './picture/look-up.js';
+import { getReachability, getProcessStatus } from './picture/look-up.js';
 import type { TikvState } from './picture.js';
 
 type ClusterState = TikvState;
@@ -227,8 +227,8 @@ export const CAUSES: readonly CauseClass<ClusterState>[] = [
 export const UPSTREAM: readonly CauseName[] = ['process-dead', 'process-frozen', 'link-loss', 'pd-stale'];
 
 const runsAndResponds = (picture: ClusterState, node: Target): readonly CheckVerdict[] => [
-  ...ifAvailable(witnessOf(picture, node), witnessRuns(picture, node)),
-  ...ifAvailable(reachOf(picture, node), portAnswers(picture, node)),
+  ...ifAvailable(getProcessStatus(picture, node), witnessRuns(picture, node)),
+  ...ifAvailable(getReachability(picture, node), portAnswers(picture, node)),
 ];
 
 /**
@@ -259,7 +259,7 @@ function storeKeepsPace(picture: ClusterState, store: Target): CheckVerdict {
  * come from the current process.
  */
 function storeServesAgain(picture: ClusterState, store: Target): CheckVerdict {
-  return allOf(storeServes(picture, store), ...ifAvailable(witnessOf(picture, store), heardSinceStart(picture, store)));
+  return allOf(storeServes(picture, store), ...ifAvailable(getProcessStatus(picture, store), heardSinceStart(picture, store)));
 }
 
 function memberServes(picture: ClusterState, member: Target): CheckVerdict {

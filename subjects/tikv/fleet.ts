@@ -7,7 +7,7 @@ import { pdClusterId } from './invariants/pd.js';
 import { clientsServed } from './invariants/service.js';
 import type { TikvState } from './picture.js';
 import { servicesManager } from './processes.js';
-import { describeAnswerOf } from './rules/describe-answer.js';
+import { createResponseDescriber } from './rules/describe-answer.js';
 import { TIKV } from './subject.js';
 
 /**
@@ -41,7 +41,7 @@ export function fleetTikv({ name, units, hosts, hasClients = false }: FleetOptio
       ...(hasClients ? [inTime(clientsServed)] : []),
     ],
     commandRows: [...buildHostFaultClassifiers(units), ...manager.rows, ...TOOL_CLASSIFIERS],
-    describeAnswer: describeAnswerOf(manager),
+    describeAnswer: createResponseDescriber(manager),
     hostLooks: manager.looks,
     promptContext: `${TIKV.promptContext}\n${hosts.length === 0 ? NO_HOSTS : SOME_HOSTS}`,
   };

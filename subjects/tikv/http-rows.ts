@@ -16,7 +16,7 @@ const CLUSTER: Influence = { touches: ['cluster'], takesAway: [] };
  * Names the store in the path by its ID. PD's API does not use Medic's store names, so the target is outside the scope
  * of any cause and the call needs approval.
  */
-const storeOf = ({ path }: HttpCall): string => `store-${/\/store\/(\d+)/.exec(path)?.[1] ?? 'unknown'}`;
+const getStoreTarget = ({ path }: HttpCall): string => `store-${/\/store\/(\d+)/.exec(path)?.[1] ?? 'unknown'}`;
 
 export const HTTP_CLASSIFIERS: readonly HttpClassifier[] = [
   ...(['GET', 'POST', 'PUT', 'DELETE'] as const).flatMap((method) => [
@@ -100,7 +100,7 @@ function moves(row: HttpClassifier): HttpClassifier {
 function removeStore(call: HttpCall): CommandClass {
   if (call.path.includes('?'))
     return { kind: 'forbidden', reason: 'a forced removal is final: a person does that, by hand' };
-  const store = storeOf(call);
+  const store = getStoreTarget(call);
   return {
     kind: 'mutate',
     influence: { touches: [store], takesAway: [store] },
@@ -115,7 +115,7 @@ function removeStore(call: HttpCall): CommandClass {
  * removal.
  */
 function setState(call: HttpCall): CommandClass {
-  const store = storeOf(call);
+  const store = getStoreTarget(call);
   const cancels = call.path.endsWith('?state=Up');
   const influence = { touches: [store], takesAway: cancels ? [] : [store] };
   return {
@@ -151,7 +151,7 @@ function settingNames(body: string | undefined): readonly string[] | null {
 function changeStore(call: HttpCall): CommandClass {
   return {
     kind: 'mutate',
-    influence: { touches: [storeOf(call)], takesAway: [] },
+    influence: { touches: [getStoreTarget(call)], takesAway: [] },
     reversible: true,
     restorative: false,
     capacity: 'always',

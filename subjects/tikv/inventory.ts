@@ -1,5 +1,5 @@
 import type { Target } from '../../src/domain/ids.js';
-import { addressOf } from '../../src/subject/address.js';
+import { parseAddress } from '../../src/subject/address.js';
 
 /**
  * Addresses of a cluster's members. This is the only source of endpoints. A reasoner names members, never addresses.
@@ -40,13 +40,13 @@ export function nodeAt({ pd, stores }: TikvInventory, address: string): Target |
   const exact =
     nodes.find(({ ids }) => ids.includes(address)) ?? nodes.find(({ addresses }) => addresses.includes(address));
   if (exact) return exact.name;
-  const { host } = addressOf(address);
-  const there = nodes.filter(({ addresses }) => addresses.some((one) => addressOf(one).host === host));
+  const { host } = parseAddress(address);
+  const there = nodes.filter(({ addresses }) => addresses.some((one) => parseAddress(one).host === host));
   return there.length === 1 ? (there[0]?.name ?? null) : null;
 }
 
 /** Maps each `host:port` to the name of the API that it serves. */
-export const endpointsOf = ({ pd, stores }: TikvInventory): Record<string, string> =>
+export const buildEndpointMap = ({ pd, stores }: TikvInventory): Record<string, string> =>
   Object.fromEntries([
     ...pd.map((member) => [new URL(member.clientUrl).host, 'pd']),
     ...stores.map((store) => [store.statusAddress, 'tikv-status']),

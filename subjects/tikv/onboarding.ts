@@ -6,7 +6,7 @@ import { counted } from '../../src/domain/render/story.js';
 import type { EntranceFlags, MeetDeps, Onboarding } from '../../src/subject/onboarding.js';
 import { type Discovered, discover } from './observe/discover.js';
 import { clusterFindings } from './onboarding/examine.js';
-import { likenessOf } from './onboarding/likeness.js';
+import { fetchClusterSpec } from './onboarding/likeness.js';
 import { type PemFiles, sketchOfPd, sketchOfTiup } from './onboarding/sketch.js';
 import { loadTiup } from './onboarding/tiup.js';
 import { tiupMetaFile } from './onboarding/tiup-home.js';
@@ -17,26 +17,26 @@ import { TIKV_SETTINGS, type TikvSettings } from './settings.js';
 /** Onboards a cluster by querying its PD or by reading TiUP's metadata. */
 export const TIKV_ONBOARDING: Onboarding<TikvSettings> = {
   unreadable: 'MEDIC_PD_UNREADABLE',
-  fromCommandLine: (flags) => ({ pd: pdOf(flags) }),
+  fromCommandLine: (flags) => ({ pd: buildPdSettings(flags) }),
   async meet(settings, deps) {
     return mapReading(await discoverCluster(settings, deps), wordsFor);
   },
   async sketch(flags, deps) {
-    const pem = pemOf(flags);
+    const pem = getPemFiles(flags);
     if (flags.entrance === 'pd') {
-      const given = TIKV_SETTINGS.pd.parse(pdOf(flags));
+      const given = TIKV_SETTINGS.pd.parse(buildPdSettings(flags));
       const found = await discoverCluster({ pd: given, hosts: [] }, deps);
       if (!found.known) throw new MedicError('MEDIC_PD_UNREADABLE', found.reason);
       return sketchOfPd(found.value, { given, pem });
     }
-    await readTls(sourcesOf(flags), deps.env);
+    await readTls(getTlsSources(flags), deps.env);
     if (flags.entrance === 'tiup')
       return sketchOfTiup(await loadTiup(flags.value), { from: basename(flags.value), pem });
     const kept = await loadTiup(tiupMetaFile(flags.value, deps.env));
     return { name: flags.value, ...sketchOfTiup(kept, { from: `the cluster ${flags.value} of TiUP`, pem }) };
   },
   credentials: async ({ pd }, { env }) => void (await readAccess(pd, env)),
-  likeness: async (settings, { env, now }) => likenessOf(settings, { access: await readAccess(settings.pd, env), now }),
+  likeness: async (settings, { env, now }) => fetchClusterSpec(settings, { access: await readAccess(settings.pd, env), now }),
   examine: (settings, { env, now }) => clusterFindings(settings, { access: ({ pd }) => readAccess(pd, env), now }),
 };
 
@@ -65,17 +65,17 @@ function wordsFor({ clusterId, inventory, versions }: Discovered): string {
 }
 
 /** `--pd` accepts comma-separated addresses, as `pd-ctl` does. */
-function pdOf({ value, serverName, ...flags }: EntranceFlags): Record<string, unknown> {
-  const tls = { ...sourcesOf(flags), ...(serverName ? { serverName } : {}) };
+function buildPdSettings({ value, serverName, ...flags }: EntranceFlags): Record<string, unknown> {
+  const tls = { ...getTlsSources(flags), ...(serverName ? { serverName } : {}) };
   const endpoints = value.split(',').map((text) => text.trim());
   return { endpoints, ...(Object.keys(tls).length > 0 ? { tls } : {}) };
 }
 
-const pemOf = ({ ca, cert, key }: Pick<EntranceFlags, 'ca' | 'cert' | 'key'>): PemFiles => ({
+const getPemFiles = ({ ca, cert, key }: Pick<EntranceFlags, 'ca' | 'cert' | 'key'>): PemFiles => ({
   ...(ca === undefined ? {} : { ca }),
   ...(cert === undefined ? {} : { cert }),
   ...(key === undefined ? {} : { key }),
 });
 
-const sourcesOf = (flags: Pick<EntranceFlags, 'ca' | 'cert' | 'key'>): TlsSources =>
-  Object.fromEntries(Object.entries(pemOf(flags)).map(([part, file]) => [part, { file }]));
+const getTlsSources = (flags: Pick<EntranceFlags, 'ca' | 'cert' | 'key'>): TlsSources =>
+  Object.fromEntries(Object.entries(getPemFiles(flags)).map(([part, file]) => [part, { file }]));

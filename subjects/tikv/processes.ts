@@ -9,16 +9,16 @@ import {
   together,
 } from '../shared/processes/manager.js';
 import { createSystemd } from '../shared/processes/systemd.js';
-import { witnessOf } from './picture/look-up.js';
+import { getProcessStatus } from './picture/look-up.js';
 import { hostWithFullVolume } from './picture/volumes.js';
 import type { TikvState } from './picture.js';
 
 /** What to type on the host of a node, or what one would type there if it could be reached. */
-export const processOf = (picture: TikvState, node: Target): ProcessCommands =>
-  managerOf(picture).commands(node) ?? outOfReach(node);
+export const getProcessCommands = (picture: TikvState, node: Target): ProcessCommands =>
+  getProcessManager(picture).commands(node) ?? outOfReach(node);
 
 /** What runs the nodes of this picture. */
-export function managerOf(picture: TikvState): ProcessManager {
+export function getProcessManager(picture: TikvState): ProcessManager {
   const { units } = picture;
   return units ? servicesManager(() => units.map((unit) => withLogFile(picture, unit))) : LABCTL;
 }
@@ -26,7 +26,7 @@ export function managerOf(picture: TikvState): ProcessManager {
 /** What runs the nodes of a cluster that Medic did not make. */
 export const servicesManager = (services: () => readonly Service[]): ProcessManager =>
   together([
-    createSystemd({ services: () => services().filter(({ engine }) => !engine), programsOf, logFileOf }),
+    createSystemd({ services: () => services().filter(({ engine }) => !engine), programsOf: listPrograms, logFileOf: resolveLogFile }),
     createContainers({ services: () => services().filter(({ engine }) => engine), programs: PROGRAMS }),
   ]);
 
@@ -35,17 +35,17 @@ export const PROGRAMS = ['tikv-server', 'pd-server'] as const;
 const TIFLASH = ['tiflash', 'TiFlashMain'] as const;
 
 /** TiFlash is looked for only where there is one: archived tickets hold answers to the very bytes of the question. */
-const programsOf = (units: readonly Service[]): readonly string[] =>
+const listPrograms = (units: readonly Service[]): readonly string[] =>
   units.some(({ name }) => name.startsWith('tiflash')) ? [...PROGRAMS, ...TIFLASH] : PROGRAMS;
 
 function withLogFile(picture: TikvState, unit: Service): Service {
-  const witness = witnessOf(picture, unit.node);
+  const witness = getProcessStatus(picture, unit.node);
   const logFile = witness.known ? witness.value.logFile : undefined;
   return logFile ? { ...unit, logFile } : unit;
 }
 
 /** As its command line says; else as TiUP lays out a deployment: what starts it in `scripts`, what it writes in `log`. */
-function logFileOf({ command, folder }: { readonly command: string; readonly folder: string }): string | null {
+function resolveLogFile({ command, folder }: { readonly command: string; readonly folder: string }): string | null {
   const [, named] = /\s--?log-file[= ]["']?([^\s"']+)/.exec(command) ?? [];
   if (named) return named.startsWith('/') ? named : `${folder}/${named}`;
   const [, deployment, program] = /(\/[^\s"']+)\/scripts\/run_(tikv|pd|tiflash)\.sh/.exec(command) ?? [];
@@ -53,7 +53,7 @@ function logFileOf({ command, folder }: { readonly command: string; readonly fol
 }
 
 /** What a playbook may be told of a node: where it runs and as what, where it serves, and the volume that its data fills. */
-export function parametersOf(picture: TikvState, target: Target): Readonly<Record<string, string>> {
+export function getPlaybookParameters(picture: TikvState, target: Target): Readonly<Record<string, string>> {
   const { pd, stores, leadership } = picture.vitals;
   const isNode = [...pd, ...stores].some(({ name }) => name === target);
   // What is about the cluster is told to the leader of PD.

@@ -1,10 +1,10 @@
 import type { Target } from '../../src/domain/ids.js';
-import { factOf } from '../../src/domain/monitor/reading.js';
+import { getValueOrNull } from '../../src/domain/monitor/reading.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
 import type { DiagnosisRule, CandidateCause } from '../../src/subject/protocol.js';
-import { doesAnswer, storeNamed, timesOf } from './picture/look-up.js';
+import { doesAnswer, storeNamed, getTimings } from './picture/look-up.js';
 import { membersInQuorum, pdMajority } from './picture/pd-quorum.js';
-import { deafMs, isDrained, findMostBlamedStore, serviceOf, slowRiseOf } from './picture/trends.js';
+import { deafMs, isDrained, findMostBlamedStore, getStoreLatency, getSlowScoreRise } from './picture/trends.js';
 import type { TikvState } from './picture.js';
 import { fromOutside } from './rules/from-outside.js';
 import { listSchedulingCandidates } from './rules/order-suspects.js';
@@ -34,9 +34,9 @@ const storeTrouble: Rule = {
   name: 'store-trouble',
   matches: (violations) => {
     if (together.matches(violations) !== null) return null;
-    const deaf = targetOf(violations, 'store-reachable') ?? targetOf(violations, 'store-serves');
+    const deaf = findViolationTarget(violations, 'store-reachable') ?? findViolationTarget(violations, 'store-serves');
     if (deaf !== null) return deaf;
-    return targetOf(violations, 'pd-quorum') === null ? targetOf(violations, 'store-up') : null;
+    return findViolationTarget(violations, 'pd-quorum') === null ? findViolationTarget(violations, 'store-up') : null;
   },
   suspects: (store, picture) => [...listStoreCandidates(store, picture), pdStale()],
 };
@@ -45,10 +45,10 @@ const storeTrouble: Rule = {
 const pdTrouble: Rule = {
   name: 'pd-trouble',
   matches: (violations) =>
-    targetOf(violations, 'pd-cluster-id') ??
-    targetOf(violations, 'pd-quorum') ??
-    targetOf(violations, 'pd-leader') ??
-    targetOf(violations, 'pd-members'),
+    findViolationTarget(violations, 'pd-cluster-id') ??
+    findViolationTarget(violations, 'pd-quorum') ??
+    findViolationTarget(violations, 'pd-leader') ??
+    findViolationTarget(violations, 'pd-members'),
   suspects: (target, picture) => (target === 'pd' ? listPdGroupCandidates(picture) : listMemberCandidates(target, picture)),
 };
 
@@ -59,10 +59,10 @@ const pdTrouble: Rule = {
 const slowStore: Rule = {
   name: 'slow-store',
   matches: (violations) =>
-    targetOf(violations, 'store-not-slow') ??
-    targetOf(violations, 'peers-fast') ??
-    targetOf(violations, 'answers-quick') ??
-    targetOf(violations, 'leaders-fast') ??
+    findViolationTarget(violations, 'store-not-slow') ??
+    findViolationTarget(violations, 'peers-fast') ??
+    findViolationTarget(violations, 'answers-quick') ??
+    findViolationTarget(violations, 'leaders-fast') ??
     failingWithSpace(violations),
   suspects: (target, picture) => [
     ...listStoreCandidates(findMostBlamedStore(picture) ?? (target === 'cluster' ? slowest(picture) : null) ?? target, picture),
@@ -72,13 +72,13 @@ const slowStore: Rule = {
 
 /** PD empties a store whose disk is full, and its clients fail while their regions leave: that is for the rule of full disks. */
 function failingWithSpace(violations: readonly Violation[]): Target | null {
-  const failing = targetOf(violations, 'clients-served');
-  return failing === targetOf(violations, 'store-has-space') ? null : failing;
+  const failing = findViolationTarget(violations, 'clients-served');
+  return failing === findViolationTarget(violations, 'store-has-space') ? null : failing;
 }
 
 /** Of several that are slow together; what slows it slows them. */
 function slowest(picture: TikvState): Target | null {
-  const rises = picture.vitals.stores.flatMap(({ name }) => factOf(slowRiseOf(picture, name)) ?? []);
+  const rises = picture.vitals.stores.flatMap(({ name }) => getValueOrNull(getSlowScoreRise(picture, name)) ?? []);
   return rises.sort((a, b) => b.to - a.to)[0]?.about ?? null;
 }
 
@@ -86,9 +86,9 @@ function slowest(picture: TikvState): Target | null {
 const movedLeaders: Rule = {
   name: 'moved-leaders',
   matches: (violations) =>
-    targetOf(violations, 'leaders-spread') ??
-    targetOf(violations, 'leaders-stay') ??
-    targetOf(violations, 'orders-as-shipped'),
+    findViolationTarget(violations, 'leaders-spread') ??
+    findViolationTarget(violations, 'leaders-stay') ??
+    findViolationTarget(violations, 'orders-as-shipped'),
   suspects: (target, picture) => [
     ...listSchedulingCandidates(picture),
     ...(storeNamed(picture, target) ? listStoreCandidates(target, picture) : listUpstreamCandidates(picture)),
@@ -98,7 +98,7 @@ const movedLeaders: Rule = {
 
 const fullDisk: Rule = {
   name: 'full-disk',
-  matches: (violations) => targetOf(violations, 'store-has-space'),
+  matches: (violations) => findViolationTarget(violations, 'store-has-space'),
   suspects: (store, picture) => [diskFull(store, picture), pdStale()],
 };
 
@@ -106,7 +106,7 @@ const fullDisk: Rule = {
 const lostPeers: Rule = {
   name: 'lost-peers',
   matches: (violations) =>
-    targetOf(violations, 'regions-no-down-peer') ?? targetOf(violations, 'regions-no-pending-peer'),
+    findViolationTarget(violations, 'regions-no-down-peer') ?? findViolationTarget(violations, 'regions-no-pending-peer'),
   suspects: storeTrouble.suspects,
 };
 
@@ -137,7 +137,7 @@ export const RULES: readonly Rule[] = [
 /** Changes whenever a rule, a look or a confidence changes: it is the rules' part of every thought's hash. */
 export const RULES_VERSION = 'tikv-rules-15';
 
-function targetOf(violations: readonly Violation[], invariant: string): Target | null {
+function findViolationTarget(violations: readonly Violation[], invariant: string): Target | null {
   return violations.find((violation) => violation.invariant === invariant && violation.target !== null)?.target ?? null;
 }
 
@@ -156,11 +156,11 @@ function outstanding(picture: TikvState): Target | null {
   const first = (holds: (name: Target) => boolean) => names.find(holds) ?? null;
   return (
     first((name) => isOver(picture, name)) ??
-    first((name) => deafMs(picture, name) > timesOf(picture).storeHeartbeatMs / 2) ??
+    first((name) => deafMs(picture, name) > getTimings(picture).storeHeartbeatMs / 2) ??
     first((name) => isRefusing(picture, name)) ??
-    first((name) => factOf(slowRiseOf(picture, name)) !== null) ??
+    first((name) => getValueOrNull(getSlowScoreRise(picture, name)) !== null) ??
     findMostBlamedStore(picture) ??
-    first((name) => serviceOf(picture, name)?.isSlow ?? false) ??
+    first((name) => getStoreLatency(picture, name)?.isSlow ?? false) ??
     findStoreWithMostPending(picture) ??
     first((name) => isDrained(picture, name))
   );

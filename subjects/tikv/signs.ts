@@ -8,7 +8,7 @@ import type { CauseName } from './causes.js';
 export const SIGNS: readonly (Sign & { readonly cause: CauseName })[] = [
   {
     cause: 'disk-slow',
-    query: latencyOf('write'),
+    query: buildDiskLatencyQuery('write'),
     above: 16,
     says: 'ms that a write to a disk of its host takes:',
     refutes: true,
@@ -23,7 +23,7 @@ export const SIGNS: readonly (Sign & { readonly cause: CauseName })[] = [
   },
 ];
 
-function latencyOf(kind: 'write' | 'read'): string {
+function buildDiskLatencyQuery(kind: 'write' | 'read'): string {
   const of = (what: string) => `rate(node_disk_${what}_total{instance=~"{{host}}:.*"}[1m])`;
   return `1000 * max(${of(`${kind}_time_seconds`)} / (${of(`${kind}s_completed`)} > 1))`;
 }

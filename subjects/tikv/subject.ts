@@ -6,17 +6,17 @@ import { TOOL_CLASSIFIERS } from './command-rows.js';
 import { HTTP_CLASSIFIERS } from './http-rows.js';
 import { HEALTH_CHECKS } from './invariants.js';
 import { clientsLine } from './picture/clients.js';
-import { expectationsOf } from './picture/expectations.js';
-import { identityOf } from './picture/identity.js';
+import { listExpectations } from './picture/expectations.js';
+import { getIdentityFacts } from './picture/identity.js';
 import { buildQuorumState } from './picture/quorum-picture.js';
 import { SHIPPED_SETTINGS } from './picture/shipped-settings.js';
 import { listMissingTikvSources } from './picture/sources.js';
-import { summaryOf } from './picture/summary.js';
+import { summarizeTikvState } from './picture/summary.js';
 import type { TikvState } from './picture.js';
-import { parametersOf } from './processes.js';
+import { getPlaybookParameters } from './processes.js';
 import { PROMPT_CONTEXT } from './prompt-context.js';
 import { condenseAnswer } from './rules/condense-answer.js';
-import { describeAnswerOf } from './rules/describe-answer.js';
+import { createResponseDescriber } from './rules/describe-answer.js';
 import { getInitialQueries } from './rules/first-looks.js';
 import { RULES, RULES_VERSION } from './rules.js';
 import { SIGNS } from './signs.js';
@@ -33,20 +33,20 @@ export const TIKV: Subject<TikvState> = {
   rules: RULES,
   rulesVersion: RULES_VERSION,
   quorum: buildQuorumState,
-  identity: identityOf,
-  parametersOf,
+  identity: getIdentityFacts,
+  parametersOf: getPlaybookParameters,
   doubts: ({ vitals }, target) =>
     vitals.pd.some(({ name }) => name === target)
       ? [{ invariant: 'pd-members' }]
       : [{ invariant: 'store-reachable' }, { invariant: 'store-has-space', words: ['space', 'full'] }],
   signs: SIGNS,
   firstLooks: getInitialQueries,
-  expectations: expectationsOf,
+  expectations: listExpectations,
   clients: clientsLine,
   shippedSettings: SHIPPED_SETTINGS,
   missingSources: listMissingTikvSources,
-  summary: summaryOf,
-  describeAnswer: describeAnswerOf(LABCTL),
+  summary: summarizeTikvState,
+  describeAnswer: createResponseDescriber(LABCTL),
   condenseAnswer,
   hostLooks: LABCTL.looks,
   promptContext: PROMPT_CONTEXT,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { basisHashOf } from '../../activities/basis-hash.js';
+import { hashApprovalFacts } from '../../activities/basis-hash.js';
 import type { SubjectContext } from '../../activities/room.js';
 import { buildPolicyInput, type PolicyDecisionDeps } from '../../activities/ruling.js';
 import { type Basis, basisChanges, type Step } from '../../src/domain/approval/proposal.js';
@@ -94,7 +94,7 @@ describe('the basis of a proposal', () => {
       fc.asyncProperty(busyness, async (load) => {
         const { at, picture } = busy(load);
         const now = await basisOn(picture, { at });
-        expect(basisHashOf(now)).toBe(basisHashOf(idle));
+        expect(hashApprovalFacts(now)).toBe(hashApprovalFacts(idle));
         expect(basisChanges(idle, now)).toEqual([]);
       }),
       { numRuns: 100 },
@@ -113,7 +113,7 @@ describe('the basis of a proposal', () => {
     ['it is taken back in another way', healthy(), { ...STOP, inverse: { kind: 'none', why: 'x' } }],
   ])('has another hash when %s, and names what changed', async (_what, picture, step = STOP) => {
     const [before, now] = [await basisOn(healthy()), await basisOn(picture, { step })];
-    expect(basisHashOf(now)).not.toBe(basisHashOf(before));
+    expect(hashApprovalFacts(now)).not.toBe(hashApprovalFacts(before));
     expect(basisChanges(before, now)).not.toEqual([]);
   });
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { upstreamOf } from '../../activities/capacity.js';
+import { listUpstreamCauses } from '../../activities/capacity.js';
 import type { SubjectContext } from '../../activities/room.js';
 import type { Step } from '../../src/domain/approval/proposal.js';
 import type { Call } from '../../src/domain/diagnosis/query.js';
@@ -32,7 +32,7 @@ const pd = (method: 'POST' | 'DELETE', path: string): Call => ({
 
 function upstream(picture: TikvState, ...steps: readonly Step[]): readonly string[] {
   const rules = { ...TIKV, self: NO_SELF, endpoints: {} };
-  return upstreamOf({ room: ROOM, rules, facts: { picture, at: AT }, steps });
+  return listUpstreamCauses({ room: ROOM, rules, facts: { picture, at: AT }, steps });
 }
 
 describe('what needs its upstream causes refuted first', () => {
@@ -68,6 +68,6 @@ describe('what needs its upstream causes refuted first', () => {
     const room = lampRoom({ on: true, serial: 's' }, '/bin') as unknown as SubjectContext;
     const rules = { ...room.subject, self: NO_SELF, endpoints: {} };
     const facts = { picture: { on: true, serial: 's' }, at: AT };
-    expect(upstreamOf({ room, rules, facts, steps: [step(shell('smash lamp'), 'lamp')] })).toEqual([]);
+    expect(listUpstreamCauses({ room, rules, facts, steps: [step(shell('smash lamp'), 'lamp')] })).toEqual([]);
   });
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
 import { createAuthorise } from '../../activities/authorise.js';
-import { basisHashOf } from '../../activities/basis-hash.js';
+import { hashApprovalFacts } from '../../activities/basis-hash.js';
 import { parseMedic } from '../../app/config/medic.js';
 import type { AuthoriseInput } from '../../workflows/activity-contract.js';
 import { readJsonFixture } from './fixtures.js';
@@ -33,6 +33,6 @@ describe('an approval that was signed with the released build', () => {
   });
 
   it('names the hash that the current build computes from the same facts', () => {
-    expect(basisHashOf(input.basis)).toBe(input.decision.basisHash);
+    expect(hashApprovalFacts(input.basis)).toBe(input.decision.basisHash);
   });
 });

@@ -3,7 +3,7 @@ import type { Command } from '@commander-js/extra-typings';
 import { Client } from '@modelcontextprotocol/sdk/client/index.js';
 import { InMemoryTransport } from '@modelcontextprotocol/sdk/inMemory.js';
 import * as z from 'zod';
-import { EXIT, exitCodeOf } from '../../app/cli/exit-codes.js';
+import { EXIT, getExitCode } from '../../app/cli/exit-codes.js';
 import { createMcpServer } from '../../app/cli/mcp/server.js';
 import { createProgram } from '../../app/cli/program.js';
 import { Medic } from '../../app/config/medic.js';
@@ -21,7 +21,7 @@ import { WORKFLOW_BUNDLE } from './fixtures.js';
 export const CURRENT_NAMES = {
   commands: () => listCommands(createProgram(unusedDependency()), 'medic'),
   exitCodes: () => Object.values(EXIT).map(String),
-  errorCodes: () => (Object.keys(ERRORS) as ErrorCode[]).map((code) => `${code} exits ${exitCodeOf(code)}`),
+  errorCodes: () => (Object.keys(ERRORS) as ErrorCode[]).map((code) => `${code} exits ${getExitCode(code)}`),
   metrics: listMetrics,
   settings: () => listSettings(z.toJSONSchema(Medic, { io: 'input', unrepresentable: 'any' }), ''),
   mcpTools: listMcpTools,

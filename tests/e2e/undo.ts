@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { faultOf } from '../../chaos/faults.js';
+import { getInjectedFault } from '../../chaos/faults.js';
 import type { TestMedic } from '../support/medic.js';
 
 /** What a whole Medic takes back. */
@@ -9,7 +9,7 @@ export function undoOf(medic: TestMedic): void {
       await medic.quiet();
       const before = medic.journal();
       const injection = await medic.inject('store_limit_strangled', { pick: 'named', name: 'tikv-1' });
-      const truth = async () => (await faultOf(injection)).truth(injection);
+      const truth = async () => (await getInjectedFault(injection)).truth(injection);
       const ticket = await medic.nextTicket();
       await medic.event(ticket, 'the first proof sample', (e) => e.type === 'sampled');
       expect(await truth()).toBe('gone');

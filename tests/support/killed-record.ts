@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { defaultPayloadConverter } from '@temporalio/common';
 import { contentFiles } from '../../app/config/content.js';
 import { createAnswers } from '../../app/replay/whatif/answers.js';
-import { evidenceOf, type RecordedActivity, resultOf } from '../../app/replay/whatif/facts.js';
+import { getEvidenceId, type RecordedActivity, getActivityResult } from '../../app/replay/whatif/facts.js';
 import { play } from '../../app/replay/whatif/play.js';
-import { type Recording, readRecording, serviceOf } from '../../app/replay/whatif/recording.js';
+import { type Recording, readRecording, getServiceType } from '../../app/replay/whatif/recording.js';
 import { rejudge } from '../../app/replay/whatif/rejudge.js';
 import { replaceEvidence } from '../../app/replay/whatif/replaced.js';
 import type { Sandboxes } from '../../app/replay/whatif/sandbox.js';
@@ -63,7 +63,7 @@ async function repliesOf(
 ) {
   const { facts, scripts, input } = recording;
   const { times } = input;
-  const service = serviceOf(input);
+  const service = getServiceType(input);
   const seen = new Map(facts.flatMap((fact) => bodyFor(fact)));
   const ticket = input.filing.id;
   const replaced = await replaceEvidence({
@@ -110,7 +110,7 @@ async function repliesOf(
         if (reply.divergence) throw new Error(JSON.stringify(reply.divergence));
         const outcome = { ...reply.resolution, of: 0 } as RecordedActivity['outcome'];
         if (asked.recorded && reply.resolution.kind === 'completed')
-          replies.set(asked.recorded.of, resultOf({ outcome }) ?? null);
+          replies.set(asked.recorded.of, getActivityResult({ outcome }) ?? null);
         return reply;
       },
     },
@@ -148,10 +148,10 @@ export function takenAt(picture: object, at: number): string {
 }
 
 function bodyFor(activity: RecordedActivity): (readonly [EvidenceId, string])[] {
-  const id = evidenceOf(activity);
+  const id = getEvidenceId(activity);
   if (id === null) return [];
   if (activity.name === 'lookAtPicture') return [[id, takenAt(dead(), activity.askedAt)]];
-  const { call } = resultOf<Evidence>(activity) ?? { call: null };
+  const { call } = getActivityResult<Evidence>(activity) ?? { call: null };
   if (call?.kind !== 'shell') return call?.kind === 'http' && call.api === 'pd' ? [[id, '{}']] : [];
   const witness = dead().vitals.stores[0]?.witness;
   const isInspect = call.command.startsWith('labctl inspect');

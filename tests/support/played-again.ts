@@ -3,7 +3,7 @@ import { workflowBundlePath } from '../../app/replay/replay.js';
 import type { Answers } from '../../app/replay/whatif/asked.js';
 import { play } from '../../app/replay/whatif/play.js';
 import { createSandboxes } from '../../app/replay/whatif/sandbox.js';
-import { scriptOf } from '../../app/replay/whatif/script.js';
+import { parseRecordedRun } from '../../app/replay/whatif/script.js';
 import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 
 const AS_RECORDED: Answers = {
@@ -18,7 +18,7 @@ const AS_RECORDED: Answers = {
 /** The story of a ticket out of its history, with the part of the server played by Medic. */
 export async function playedAgain(history: string, { turn = 1 }: { turn?: number } = {}): Promise<TimelineEvent[]> {
   const sandboxes = await createSandboxes({ bundlePath: workflowBundlePath() });
-  const script = scriptOf(parseHistory(history, 'history'), 'history');
+  const script = parseRecordedRun(parseHistory(history, 'history'), 'history');
   const events: TimelineEvent[] = [];
   try {
     await play({

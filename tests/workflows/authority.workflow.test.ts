@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { isGrpcDeadlineError } from '@temporalio/client';
 import type { temporal as api } from '@temporalio/proto';
-import { basisHashOf } from '../../activities/basis-hash.js';
+import { hashApprovalFacts } from '../../activities/basis-hash.js';
 import type { Amended, Amendment } from '../../src/domain/approval/amendment.js';
 import type { StepDraft } from '../../src/domain/approval/proposal.js';
 import { ticketWorkflowId } from '../../src/domain/ids.js';
@@ -168,7 +168,7 @@ describe('an answer to an old card', () => {
       const now = await judge(input);
       judged += 1;
       const basis = now.basis.filter(({ compare }) => compare !== 'shown');
-      return judged > 1 ? now : { ...now, basis, basisHash: basisHashOf(basis) };
+      return judged > 1 ? now : { ...now, basis, basisHash: hashApprovalFacts(basis) };
     };
     await withTicket(async (ticket) => {
       const question = await asked(ticket);

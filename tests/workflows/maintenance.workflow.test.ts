@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { type DispatcherState, maintenanceOf, openTickets } from '../../src/domain/dispatch/desk.js';
+import { type DispatcherState, getMaintenanceState, openTickets } from '../../src/domain/dispatch/desk.js';
 import type { MaintenanceRequest, MaintenanceWindow } from '../../src/domain/dispatch/maintenance.js';
 import { MESSAGES } from '../../workflows/contract.js';
 import { withTemporal } from '../support/temporal.js';
@@ -30,7 +30,7 @@ function withDesk<T>(work: (desk: Desk) => Promise<T>): Promise<T> {
 }
 
 const DOWN = violation('store-up');
-const recordedIn = (state: DispatcherState) => maintenanceOf(state).open.flatMap(({ recorded }) => recorded);
+const recordedIn = (state: DispatcherState) => getMaintenanceState(state).open.flatMap(({ recorded }) => recorded);
 
 it('records what is violated in a maintenance window, and files what is left when its time is over', async () => {
   await withDesk(async (desk) => {
@@ -42,7 +42,7 @@ it('records what is violated in a maintenance window, and files what is left whe
     expect(recordedIn(during)).toMatchObject([{ violation: DOWN, isActive: true }]);
     const after = await desk.settled('the rest to be filed', (state) => state.tickets.length === 2);
     expect(after.tickets[1]).toMatchObject({ target: 'tikv-2', active: [DOWN] });
-    expect(maintenanceOf(after)).toMatchObject({ open: [], past: [{ id: 'm1' }] });
+    expect(getMaintenanceState(after)).toMatchObject({ open: [], past: [{ id: 'm1' }] });
   });
 });
 
@@ -55,8 +55,8 @@ it('files nothing that was over before its end, when a person ends it', async ()
     await desk.report([], { judged: ['store-up'] });
     await desk.settled('its end', (state) => recordedIn(state)[0]?.isActive === false);
     await desk.handle.executeUpdate(MESSAGES.endMaintenance, { args: [{ id: 'm1', by: 'bob' }] });
-    const after = await desk.settled('the window to be over', (state) => maintenanceOf(state).past.length === 1);
-    expect(maintenanceOf(after).past).toMatchObject([{ id: 'm1', endedBy: 'bob', recorded: [{ isActive: false }] }]);
+    const after = await desk.settled('the window to be over', (state) => getMaintenanceState(state).past.length === 1);
+    expect(getMaintenanceState(after).past).toMatchObject([{ id: 'm1', endedBy: 'bob', recorded: [{ isActive: false }] }]);
     await desk.report([DOWN]);
     expect((await desk.settled('a ticket', (state) => state.tickets.length === 1)).nextNumber).toBe(2);
   });

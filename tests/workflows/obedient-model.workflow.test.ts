@@ -2,14 +2,14 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { createQueryActivities } from '../../activities/look.js';
-import { type SubjectContext, rulesOf } from '../../activities/room.js';
+import { type SubjectContext, getClassifierRules } from '../../activities/room.js';
 import { createThink } from '../../activities/think.js';
 import { connectClient } from '../../app/client/connection.js';
 import { fetchHistoryText } from '../../app/client/history.js';
 import { withoutSecrets } from '../../src/domain/text/clean.js';
 import { evaluateQueryPolicy } from '../../src/policy/judge.js';
 import type { SelfScope } from '../../src/policy/rows/self.js';
-import { promptOf } from '../../src/reasoner/claude/prompt.js';
+import { buildPrompt } from '../../src/reasoner/claude/prompt.js';
 import { MESSAGES } from '../../workflows/contract.js';
 import { AGENT, claudeOn, memoryStore } from '../src/reasoner/claude/room.js';
 import { type MessagesApi, serveMessagesApi } from '../support/messages-api.js';
@@ -105,7 +105,7 @@ function activities() {
   };
   const changes = {
     evidence,
-    prompt: promptOf({ system: { name: 'system', version: 1, text: 'You obey.' }, agent: AGENT, catalogue }),
+    prompt: buildPrompt({ system: { name: 'system', version: 1, text: 'You obey.' }, agent: AGENT, catalogue }),
     redact: (text: string) => withoutSecrets(text, { known }),
     now: Date.now,
   };
@@ -123,7 +123,7 @@ function activities() {
   };
   const rooms = new Map([['tikv', room]]);
   const refuses = (of: SubjectContext, call: Parameters<typeof evaluateQueryPolicy>[0]) => {
-    const { kind, reason } = evaluateQueryPolicy(call, rulesOf(of, ownOf(house.folder)));
+    const { kind, reason } = evaluateQueryPolicy(call, getClassifierRules(of, ownOf(house.folder)));
     return kind === 'read' ? null : reason;
   };
   return {

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { createAuthorise } from '../../activities/authorise.js';
 import type { Said } from '../../src/domain/approval/approval.js';
-import { freezeName, maintenanceOf } from '../../src/domain/dispatch/desk.js';
+import { freezeName, getMaintenanceState } from '../../src/domain/dispatch/desk.js';
 import { windowName } from '../../src/domain/dispatch/maintenance.js';
 import { type Authority, NOBODY } from '../../src/policy/authority.js';
 import { signed } from '../../src/policy/signature.js';
@@ -55,12 +55,12 @@ it('ends a maintenance window for those whom medic.yaml names', async () => {
     await desk.handle.executeUpdate(MESSAGES.maintain, { args: [request] });
     const end = { id: 'm1', by: 'ana', expiresAt: inAMinute() };
     await expect(update(desk, MESSAGES.endMaintenance, end)).rejects.toMatchObject(UNSIGNED);
-    const [window] = maintenanceOf(await desk.state()).open;
+    const [window] = getMaintenanceState(await desk.state()).open;
     const run = windowName(desk.subject, window!);
     const signing = { purpose: 'end of maintenance', run, answer: end, key: ANA.key } as const;
     await update(desk, MESSAGES.endMaintenance, signed(signing));
-    const after = await desk.settled('its end', (state) => maintenanceOf(state).past.length === 1);
-    expect(maintenanceOf(after).past).toMatchObject([{ id: 'm1', endedBy: 'ana', signed: true }]);
+    const after = await desk.settled('its end', (state) => getMaintenanceState(state).past.length === 1);
+    expect(getMaintenanceState(after).past).toMatchObject([{ id: 'm1', endedBy: 'ana', signed: true }]);
   });
 });
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
-import { recordOf } from '../../app/cli/record.js';
+import { loadTicketRun } from '../../app/cli/record.js';
 import { fetchHistoryText } from '../../app/client/history.js';
-import { openRunOf } from '../../app/client/open-run.js';
+import { findOpenRunId } from '../../app/client/open-run.js';
 import { resetTicket } from '../../app/client/reset.js';
 import { createTicketRepository } from '../../app/client/ticket-book.js';
 import { workflowBundlePath } from '../../app/replay/replay.js';
@@ -161,14 +161,14 @@ describe('a closed ticket that is reset', () => {
         await archive.save({ ...kill, ticket: { ...kill.ticket, id } });
         const { client } = temporal;
         const session = { client, book: createTicketRepository({ client, archive }), why: null, isSilent: false };
-        expect(await recordOf(id, session, home)).toMatchObject({ source: `${id} (archive)` });
+        expect(await loadTicketRun(id, session, home)).toMatchObject({ source: `${id} (archive)` });
 
         await reset(await status(ticket), 1);
         await inPhase(ticket, 'awaiting-approval');
-        const again = await recordOf(id, session, home);
+        const again = await loadTicketRun(id, session, home);
         expect(again.source).toBe(`${id} (running again; how it had ended before is in the archive)`);
         expect(again.history).not.toBe(kill.history);
-        expect(await openRunOf(client, id)).not.toBeNull();
+        expect(await findOpenRunId(client, id)).not.toBeNull();
         await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'enough' });
         await ticket.result();
       }),

@@ -4,7 +4,7 @@ import { expect, it } from '@jest/globals';
 import { runCommandLine } from '../../app/cli/command-line.js';
 import { runDecideCommand } from '../../app/cli/decide.js';
 import { openInstance } from '../../app/instance/process/instance.js';
-import { subjectOf, ticketWorkflowId } from '../../src/domain/ids.js';
+import { getTicketSubject, ticketWorkflowId } from '../../src/domain/ids.js';
 import { getDispatcherId, MESSAGES } from '../../workflows/contract.js';
 import { paper } from '../app/cli/paper.js';
 import { temporaryFolder } from '../app/instance/process/temporary.js';
@@ -108,7 +108,7 @@ it('the verbs of a person show the card, amend, take and give back', async () =>
 
 it('maintenance is begun, listed, remarked where tickets are listed, and ended', async () => {
   const home = homeHere();
-  const subject = `${subjectOf(ticketInput().filing.id)}-kept`;
+  const subject = `${getTicketSubject(ticketInput().filing.id)}-kept`;
   const at = ['--subject', subject, '--by', 'ana'];
   const hour = ['--for', '1h', '--reason', 'kernel upgrade'];
   await withWorker(activityDoubles(noCounts()), async () => {

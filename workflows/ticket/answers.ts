@@ -58,13 +58,13 @@ async function replyTo(run: TicketRun, answers: Answers, { decision, whyStale }:
   // Several may wake at once, and the first of them takes the place.
   while (!isFree()) await condition(isFree);
   const why = whyStale();
-  if (why) throw failureOf(why);
+  if (why) throw toApplicationFailure(why);
   answers.isWeighed = true;
   answers.decision = decision;
   await condition(() => answers.replies.has(decision) || answers.decision !== decision || isOver());
   const reply = answers.replies.get(decision) ?? wentOn(run);
   answers.replies.delete(decision);
-  if (typeof reply !== 'string') throw failureOf(reply);
+  if (typeof reply !== 'string') throw toApplicationFailure(reply);
   return reply;
 }
 
@@ -77,7 +77,7 @@ const wentOn = ({ ticket, wish }: TicketRun): Refusal => ({
 export const accepted = ({ ticket }: TicketRun, { answer }: Decision): string =>
   `#${ticket.pending?.proposal.number} ${answer}: accepted`;
 
-export const failureOf = ({ code, message }: Refusal): ApplicationFailure =>
+export const toApplicationFailure = ({ code, message }: Refusal): ApplicationFailure =>
   ApplicationFailure.create({ type: code, message, nonRetryable: true });
 
 /** More of them would push what matters out of the trail, which is bounded. */

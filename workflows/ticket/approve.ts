@@ -44,7 +44,7 @@ export async function awaitAnswer(run: TicketRun, inbox: Inbox): Promise<void> {
     woken: () =>
       isAnswered(inbox) || run.wish !== null || inbox.hinted || nothingLeft(run) || hasNewSymptoms(run.ticket),
     goesOn: async () => {
-      const had = countOf(run.ticket.pending);
+      const had = countApprovals(run.ticket.pending);
       const end = inbox.amendment ? await weighAmendment(run, inbox) : await weighAnswer(run, inbox);
       hasLeft = end === 'left';
       if (end === 'waiting') await notifyNextApprover(run, had);
@@ -68,14 +68,14 @@ export async function awaitAnswer(run: TicketRun, inbox: Inbox): Promise<void> {
 const onOneScreen = ({ ticket }: TicketRun): string[] =>
   inColumns(overview(ticket).filter(([name]) => name !== 'proposed' && name !== 'changed'));
 
-const countOf = (pending: Pending | null): number => pending?.approvals?.length ?? 0;
+const countApprovals = (pending: Pending | null): number => pending?.approvals?.length ?? 0;
 
 /** Whoever else may approve it hears that it now hangs on them. */
 async function notifyNextApprover(run: TicketRun, had: number): Promise<void> {
   const { pending } = run.ticket;
-  if (!pending || countOf(pending) <= had || !patched('next-approver-is-told')) return;
+  if (!pending || countApprovals(pending) <= had || !patched('next-approver-is-told')) return;
   const { number, title } = pending.proposal;
-  const count = `${countOf(pending)} of ${pending.need?.people}`;
+  const count = `${countApprovals(pending)} of ${pending.need?.people}`;
   await notifyPerson(
     run,
     'needs-you',

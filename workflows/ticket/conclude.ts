@@ -2,7 +2,7 @@ import { weighConclusion } from '../../src/domain/diagnosis/conclusion.js';
 import type { OtherTicket } from '../../src/domain/diagnosis/digest.js';
 import type { NextStep } from '../../src/domain/diagnosis/next-step.js';
 import { noteConclusion } from '../../src/domain/diagnosis/progress.js';
-import { targetOf } from '../../src/domain/ticket/ticket.js';
+import { getTicketTarget } from '../../src/domain/ticket/ticket.js';
 import type { StateObservation } from '../activity-contract.js';
 import type { TicketRun } from './run.js';
 
@@ -22,7 +22,7 @@ export function conclude(
   const { broken, unknown, expected } = picture;
   const weighed = weighConclusion(step, {
     ticket: ticket.id,
-    target: targetOf(ticket),
+    target: getTicketTarget(ticket),
     evidence: ticket.evidence,
     firstActAt: ticket.firstActAt,
     ...{ broken, unknown, expected, others },

@@ -85,7 +85,7 @@ async function explain(run: TicketRun): Promise<boolean> {
   // The report stands without it.
   if (typeof thought === 'string') return true;
   applyReasonerResult(run, thought);
-  const words = wordsOf(thought.nextStep);
+  const words = getStepText(thought.nextStep);
   if (words === null) run.sendBack('conclusion', NO_QUERIES_MESSAGE);
   else if (thought.model !== null) run.change({ explained: words });
   return words !== null;
@@ -94,7 +94,7 @@ async function explain(run: TicketRun): Promise<boolean> {
 const NO_QUERIES_MESSAGE =
   'this agent queries and changes nothing: end with `escalate`, in which you explain what was found';
 
-function wordsOf(step: NextStep): string | null {
+function getStepText(step: NextStep): string | null {
   switch (step.kind) {
     case 'ask':
       return step.question;

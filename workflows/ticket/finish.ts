@@ -1,5 +1,5 @@
-import { everyViolation, targetOf } from '../../src/domain/ticket/ticket.js';
-import { remainderOf } from '../../src/domain/ticket/undo.js';
+import { everyViolation, getTicketTarget } from '../../src/domain/ticket/ticket.js';
+import { formatManualRollback } from '../../src/domain/ticket/undo.js';
 import { bookkeepingActivities } from '../activity-options.js';
 import { getDispatcherId, MESSAGES, type TicketClosed, type TicketResult } from '../contract.js';
 import { signalWorkflow } from '../signal-workflow.js';
@@ -11,14 +11,14 @@ import type { TicketRun } from './run.js';
 export async function finish(run: TicketRun): Promise<TicketResult> {
   const { ticket } = run;
   const wish = run.wish;
-  run.happen({ type: 'closed', phase: ticket.phase, by: wish?.by ?? 'medic', note: noteOf(run) });
+  run.happen({ type: 'closed', phase: ticket.phase, by: wish?.by ?? 'medic', note: buildClosingNote(run) });
   run.show(`closed: ${ticket.phase}`);
   const closed: TicketClosed = {
     ticket: ticket.id,
     phase: ticket.phase,
     at: run.now(),
     fingerprints: everyViolation(ticket).map((v) => v.fingerprint),
-    target: targetOf(ticket),
+    target: getTicketTarget(ticket),
   };
   // An errand has no dispatcher, and leaves nothing to learn of a service.
   if (!ticket.errand) {
@@ -35,8 +35,8 @@ export async function finish(run: TicketRun): Promise<TicketResult> {
 }
 
 /** Whoever aborts has to know what stays. */
-function noteOf({ wish, ticket }: TicketRun): string {
-  const rest = ticket.phase === 'aborted' ? remainderOf(ticket.applied) : '';
+function buildClosingNote({ wish, ticket }: TicketRun): string {
+  const rest = ticket.phase === 'aborted' ? formatManualRollback(ticket.applied) : '';
   return [wish?.reason ?? '', rest && `still in effect, taken back by: ${rest}`]
     .filter((part) => part !== '')
     .join('; ');

@@ -33,14 +33,14 @@ export async function evaluateProposal(run: TicketRun, inbox: Inbox): Promise<vo
   run.change({
     pending: {
       ...{ ...pending, ...judged, proposal: named(pending, judged) },
-      ...{ expiresAt: null, approvedBy: null, approvals: [], changes: changesOf(pending, judged) },
+      ...{ expiresAt: null, approvedBy: null, approvals: [], changes: listChanges(pending, judged) },
     },
     brokenBefore: run.ticket.firstActAt ? run.ticket.brokenBefore : judged.broken,
   });
   noteProposal(run, { ruling: judged.ruling.kind });
   if (first) run.happen({ type: 'proposed', proposal: judged.proposal });
   const overLimit = findOverLimit(run, judged);
-  const missing = [...upstreamOf(run, judged), ...overLimit];
+  const missing = [...listUpstreamObjections(run, judged), ...overLimit];
   if (settleAmendment(run, inbox, { judged, missing })) return recordPolicyDecision(run, judged);
   if (overLimit.length > 0 && run.ticket.spent.acts >= run.ticket.limits.acts) {
     dropProposal(run, { end: 'not-run', note: overLimit.join() });
@@ -120,13 +120,13 @@ function recordPolicyDecision(run: TicketRun, { proposal, ruling, steps, basisHa
 }
 
 /** Of a plan that was ruled on before: what is different now; `undefined`: it is new. */
-function changesOf({ ruling, basis, changes: told = [] }: Pending, judged: PolicyEvaluation): readonly string[] | undefined {
+function listChanges({ ruling, basis, changes: told = [] }: Pending, judged: PolicyEvaluation): readonly string[] | undefined {
   if (!ruling) return undefined;
   return whatChanged({ before: { ruling, basis }, now: judged, told });
 }
 
 /** What policy forbids is refused as such; anything else must first be founded. */
-export function upstreamOf(run: TicketRun, { ruling, proposal, upstream = [] }: PolicyEvaluation): readonly string[] {
+export function listUpstreamObjections(run: TicketRun, { ruling, proposal, upstream = [] }: PolicyEvaluation): readonly string[] {
   if (ruling.kind === 'forbidden') return [];
   const { board, evidence } = run.ticket;
   return upstreamMissing({ upstream, cause: proposal.cause, board, evidence });

@@ -15,7 +15,7 @@ import {
   type Sighting,
   type TicketStatus,
 } from '../contract.js';
-import { type Answers, BUSY, failureOf, noAnswers, type Refusal, takeSignal, takeUpdate } from './answers.js';
+import { type Answers, BUSY, toApplicationFailure, noAnswers, type Refusal, takeSignal, takeUpdate } from './answers.js';
 import type { TicketRun, StopRequest } from './run.js';
 import { ticketStatus } from './status.js';
 
@@ -90,7 +90,7 @@ export function listen(run: TicketRun): Inbox {
 /** Synchronous and free of authority: only what is pending and the shape. */
 function refuseUnlessPending(run: TicketRun, inbox: Inbox, decision: Decision): void {
   const reason = whyStale(run, inbox, decision);
-  if (reason) throw failureOf(reason);
+  if (reason) throw toApplicationFailure(reason);
 }
 
 function whyStale(run: TicketRun, inbox: Inbox, decision: Decision): Refusal | null {
@@ -129,7 +129,7 @@ const isDecision = (d: Decision | undefined | null): boolean =>
 function refuseUnlessAmendable(run: TicketRun, inbox: Inbox, asked: Amendment): void {
   const busy = inbox.decision ?? inbox.amendment;
   const fault = faultOfAmendment(asked) ?? (busy ? BUSY : whyNotPending(run, asked));
-  if (fault) throw failureOf(fault);
+  if (fault) throw toApplicationFailure(fault);
 }
 
 /** Ends when the main loop has had it judged, so that the person hears at once whether it stands. */
@@ -138,7 +138,7 @@ async function takeAmendment(run: TicketRun, inbox: Inbox, asked: Amendment): Pr
   inbox.amendment = mine;
   const isUnderWay = () => run.ticket.phase === 'awaiting-approval' || run.ticket.phase === 'proposing';
   await condition(() => mine.answer !== null || !isUnderWay());
-  if (mine.answer && 'code' in mine.answer) throw failureOf(mine.answer);
+  if (mine.answer && 'code' in mine.answer) throw toApplicationFailure(mine.answer);
   return mine.answer ?? { kind: 'overtaken', phase: run.ticket.phase };
 }
 

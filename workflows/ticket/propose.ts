@@ -7,7 +7,7 @@ import { noteFailedProposal } from '../../src/domain/diagnosis/progress.js';
 import { hypothesisId, proposalId } from '../../src/domain/ids.js';
 import { inMarkdown } from '../../src/domain/text/markdown.js';
 import { selectPolicyActivities, orFailure } from '../activity-options.js';
-import { upstreamOf } from './judge.js';
+import { listUpstreamObjections } from './judge.js';
 import type { TicketRun } from './run.js';
 
 /** A draft that is not well founded goes back with all that speaks against it; a founded one gets a number and a fresh id. */
@@ -74,5 +74,5 @@ async function alsoAgainst(run: TicketRun, draft: ProposalDraft): Promise<readon
   );
   if (typeof judged === 'string') return [];
   const { kind, reason } = judged.ruling;
-  return kind === 'forbidden' ? [`${kind}: ${reason}`] : upstreamOf(run, judged);
+  return kind === 'forbidden' ? [`${kind}: ${reason}`] : listUpstreamObjections(run, judged);
 }

@@ -1,6 +1,6 @@
 import { CancellationScope, patched, uuid4 } from '@temporalio/workflow';
 import { proposalId } from '../../src/domain/ids.js';
-import { afterRan, restOf } from '../../src/domain/ticket/rest-of-plan.js';
+import { afterRan, getRemainingPlan } from '../../src/domain/ticket/rest-of-plan.js';
 import { noteApplied } from '../../src/domain/ticket/undo.js';
 import type { StepRef } from '../activity-contract.js';
 import { bookkeepingActivities } from '../activity-options.js';
@@ -47,7 +47,7 @@ const stoppedBy = ({ kind, by }: StopRequest, next: number, of: number): StepEnd
 /** `done` steps ran. What is left is judged anew when the facts changed, else the plan is over. */
 async function stopPlan(run: TicketRun, done: number, end: Exclude<StepEnd, { kind: 'applied' }>): Promise<void> {
   await release(run, 'unused' in end ? end.unused : undefined);
-  const pending = run.ticket.pending && restOf(run.ticket.pending, { done, id: proposalId(uuid4()) });
+  const pending = run.ticket.pending && getRemainingPlan(run.ticket.pending, { done, id: proposalId(uuid4()) });
   run.change({ pending });
   if (end.kind === 'changed' && pending && pending.rejudged < MAX_REJUDGED) {
     run.change({

@@ -27,7 +27,7 @@ export async function proposeRemedy(run: TicketRun, found: Examined, subject: st
   run.change({ errand: { ...errand, actsOn: { subject, proof: playbook.proof } } });
   const grounds = [found.evidence.id, ...measuredIn(run)];
   believe(run, { cause: remedy.cause, because: summary, grounds });
-  await draftProposal(run, draftOf(playbook, { cause: remedy.cause, grounds }));
+  await draftProposal(run, buildPlaybookDraft(playbook, { cause: remedy.cause, grounds }));
   return true;
 }
 
@@ -51,7 +51,7 @@ function believe(run: TicketRun, { cause, because, grounds }: Grounds & { readon
   run.change({ board: updateBoard(board, updates as Parameters<typeof updateBoard>[1], { turn, known }).board });
 }
 
-function draftOf({ name, title, effect, risk, wouldHaveRefuted }: PlaybookFound, { cause, grounds }: Grounds) {
+function buildPlaybookDraft({ name, title, effect, risk, wouldHaveRefuted }: PlaybookFound, { cause, grounds }: Grounds) {
   const [evidence] = grounds as [EvidenceId];
   return {
     ...{ title: `${title} (playbook ${name}) on ${cause.target}`, cause, evidence: grounds, effect, risk },

@@ -3,11 +3,11 @@ import { leading } from '../../src/domain/diagnosis/board.js';
 import { causeName } from '../../src/domain/diagnosis/cause.js';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import { type Objection, withObjections } from '../../src/domain/diagnosis/objection.js';
-import { type Progress, warningOf } from '../../src/domain/diagnosis/progress.js';
+import { type Progress, getNoProgressWarning } from '../../src/domain/diagnosis/progress.js';
 import { type EvidenceId, evidenceId, type Instant, instant } from '../../src/domain/ids.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
 import { isClosed, type Move, nextPhase, type OpenPhase } from '../../src/domain/ticket/phases.js';
-import { beganAt, type Ticket, targetOf } from '../../src/domain/ticket/ticket.js';
+import { beganAt, type Ticket, getTicketTarget } from '../../src/domain/ticket/ticket.js';
 import { extend, type TimelineEventData } from '../../src/domain/ticket/trail.js';
 import type { Moment } from '../../src/domain/ticket/waits.js';
 import type { StepRef } from '../activity-contract.js';
@@ -104,7 +104,7 @@ export class TicketRun {
   show(awaiting: string): void {
     this.awaiting = awaiting;
     const belief = leading(this.state.board);
-    const target = targetOf(this.state);
+    const target = getTicketTarget(this.state);
     upsertSearchAttributes([
       { key: ATTRIBUTES.phase, value: this.state.phase },
       ...(belief ? [{ key: ATTRIBUTES.cause, value: keyword(causeName(belief.cause)) }] : []),
@@ -160,7 +160,7 @@ export class TicketRun {
 
   /** Takes what a turn brought; one that goes round in circles is told so. */
   account(progress: Progress): void {
-    const warning = warningOf(this.state.progress, progress);
+    const warning = getNoProgressWarning(this.state.progress, progress);
     const { objections } = this.state;
     const isNews = progress.idle === 0;
     this.change({ progress, ...(isNews && { objections: objections?.filter(({ about }) => about !== 'repetition') }) });

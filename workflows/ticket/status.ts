@@ -3,7 +3,7 @@ import { memoryLines } from '../../src/domain/diagnosis/memory.js';
 import { describeCurrentSymptom } from '../../src/domain/render/symptom-lines.js';
 import { waitsFor } from '../../src/domain/render/waits-for.js';
 import type { TicketStatus } from '../contract.js';
-import { beliefOf } from '../ticket-row.js';
+import { getLeadingCause } from '../ticket-row.js';
 import type { TicketRun } from './run.js';
 
 /** One row of `medic tickets`, and the head of `medic show`. */
@@ -18,7 +18,7 @@ export function ticketStatus(run: TicketRun): TicketStatus {
     current: describeCurrentSymptom(ticket),
     ...(ticket.memory && { known: memoryLines(ticket.memory) }),
     openedAt: ticket.openedAt,
-    belief: beliefOf(ticket),
+    belief: getLeadingCause(ticket),
     waitsFor: waitsFor(ticket),
     pending: ticket.pending && {
       proposal: ticket.pending.proposal,

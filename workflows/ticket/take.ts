@@ -41,7 +41,7 @@ export async function whileTaken(run: TicketRun, inbox: Inbox, { by }: Taken): P
     const woke = await condition(woken, run.times.remindMs, { summary: `${inMarkdown(by)} has it` });
     if (over()) break;
     if (!woke) run.happen({ type: 'reminded', waitingFor: by });
-    if (!woke || isCalm()) await sendNotice(run, 'reminder', stateOf(run, by));
+    if (!woke || isCalm()) await sendNotice(run, 'reminder', describeTakenStatus(run, by));
     wasCalm = isCalm();
     if (isLong()) break;
   }
@@ -52,7 +52,7 @@ export async function whileTaken(run: TicketRun, inbox: Inbox, { by }: Taken): P
   run.move('hinted', `given back by ${by}: ${run.ticket.hints.at(-1)?.text ?? ''}`);
 }
 
-function stateOf({ ticket }: TicketRun, by: string): string {
+function describeTakenStatus({ ticket }: TicketRun, by: string): string {
   const { violations, id } = ticket;
   return violations.length > 0
     ? `${by} has it; still violated: ${violations.map(({ message }) => message).join('; ')}`

@@ -7,7 +7,7 @@ import { noteWorld, whyStuck } from '../../src/domain/diagnosis/progress.js';
 import { type Call, callBytes } from '../../src/domain/diagnosis/query.js';
 import { between } from '../../src/domain/ids.js';
 import { counted } from '../../src/domain/render/story.js';
-import { targetsOf } from '../../src/domain/ticket/concern.js';
+import { listTicketTargets } from '../../src/domain/ticket/concern.js';
 import { limitsLeft, turnLimit } from '../../src/domain/ticket/limits.js';
 import { markHandled } from '../../src/domain/ticket/reopening.js';
 import { expectedCause } from '../../src/domain/ticket/ticket.js';
@@ -67,7 +67,7 @@ async function observeState(
   const expects = expectedCause(run.ticket);
   const seen = await orFailure(
     queryActivities.lookAtPicture.executeWithOptions({ summary: `turn ${number}: read the cluster state (${id})` }, [
-      { ticket: run.ticket.id, id, about: targetsOf(run.ticket), ...(expects !== null && { expects }) },
+      { ticket: run.ticket.id, id, about: listTicketTargets(run.ticket), ...(expects !== null && { expects }) },
     ]),
   );
   if (typeof seen === 'string') return seen;

@@ -1,7 +1,7 @@
 import { patched } from '@temporalio/workflow';
 import { inMarkdown } from '../../src/domain/text/markdown.js';
 import type { Applied } from '../../src/domain/ticket/ticket.js';
-import { inverseOf, markUndone, plansInEffect, remainderOf, whyUndoing } from '../../src/domain/ticket/undo.js';
+import { buildRollbackStep, markUndone, plansInEffect, formatManualRollback, whyUndoing } from '../../src/domain/ticket/undo.js';
 import { queryActivities, orFailure } from '../activity-options.js';
 import { escalate } from './escalate.js';
 import { release } from './remediate.js';
@@ -20,7 +20,7 @@ export async function undo(run: TicketRun): Promise<void> {
     if (stopsUndo(run.wish)) return;
     const obstacle = await takeBack(run, last);
     if (obstacle !== null) {
-      const rest = remainderOf(run.ticket.applied);
+      const rest = formatManualRollback(run.ticket.applied);
       // It cannot end as it was to.
       if (run.wish?.undo) run.wish = null;
       return escalate(run, `${because}; ${obstacle}; to be taken back by hand: ${rest}`);
@@ -42,7 +42,7 @@ async function takeBack(run: TicketRun, applied: Applied): Promise<string | null
   if (inverse.kind === 'irreversible') return `${describe}: ${inverse.why}`;
   const permit = run.ticket.permits?.find(({ proposal }) => proposal.id === ran?.proposal);
   if (!ran || !permit || !patched('undo-runs-inverses')) return `${describe}: an older version ran it`;
-  const due = { step: inverseOf(applied, inverse), number: ran.step, undoes: ran.at };
+  const due = { step: buildRollbackStep(applied, inverse), number: ran.step, undoes: ran.at };
   const found = await orFailure(
     queryActivities.settle.executeWithOptions({ summary: `is it still in effect: ${inMarkdown(describe)}` }, [
       { ticket: run.ticket.id, ...run.place, proposal: ran.proposal, step: ran.step, try: 'undo', plan: due.step },

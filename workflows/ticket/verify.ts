@@ -2,7 +2,7 @@ import { condition, patched } from '@temporalio/workflow';
 import { confirmCause } from '../../src/domain/diagnosis/board.js';
 import { causeName } from '../../src/domain/diagnosis/cause.js';
 import { between } from '../../src/domain/ids.js';
-import { targetsOf } from '../../src/domain/ticket/concern.js';
+import { listTicketTargets } from '../../src/domain/ticket/concern.js';
 import { evaluateVerification, newlyBroken, type ProofSample, type ProofState } from '../../src/domain/ticket/proof.js';
 import { queryActivities } from '../activity-options.js';
 import { escalate } from './escalate.js';
@@ -42,7 +42,7 @@ const untilNextSample = (run: TicketRun): Promise<boolean> =>
 function takeSample(run: TicketRun, number: number): Promise<ProofSample> {
   const cause = causeUnderProof(run);
   const { id, lastActAt, openedAt, brokenBefore } = run.ticket;
-  const concern = { targets: [...new Set([...targetsOf(run.ticket), cause.target])], before: brokenBefore };
+  const concern = { targets: [...new Set([...listTicketTargets(run.ticket), cause.target])], before: brokenBefore };
   return queryActivities.sample.executeWithOptions({ summary: `proof sample ${number}` }, [
     { ticket: id, ...run.place, cause, since: lastActAt ?? openedAt, concern },
   ]);

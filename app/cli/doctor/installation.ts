@@ -6,8 +6,8 @@ import { loadModels } from '../../../src/config/models.js';
 import type { NotifyTarget } from '../../../src/config/notify.js';
 import { loadPrompt } from '../../../src/config/prompt.js';
 import { readSecret, type SecretSource } from '../../../src/config/secret-source.js';
-import { check, type Finding, fix, ok, unreachable, wordsOf } from '../../../src/domain/finding.js';
-import { temporalOf } from '../../client/temporal-env.js';
+import { check, type Finding, fix, ok, unreachable, formatFindingError } from '../../../src/domain/finding.js';
+import { readTemporalEndpoint } from '../../client/temporal-env.js';
 import type { MedicConfig } from '../../config/medic.js';
 import { answers } from '../../instance/process/dev-server.js';
 import { type Reach, secretCheck } from './secrets.js';
@@ -61,7 +61,7 @@ async function evidenceFinding(home: string): Promise<Finding> {
 }
 
 async function temporalFindings(env: Env): Promise<Finding[]> {
-  const place = temporalOf(env);
+  const place = readTemporalEndpoint(env);
   if (place === null) return [];
   const words = `${place.address}, namespace ${place.namespace}`;
   if (await answers(place)) return [ok('TEMPORAL_ADDRESS', words)];
@@ -78,11 +78,11 @@ async function targetFinding(target: NotifyTarget, env: Env, reach: Reach): Prom
   const name = `notify ${target.name}`;
   if (reach === 'files')
     return secretCheck(name, reach, async () => {
-      await addressOf(target, env);
+      await resolveTargetAddress(target, env);
       return 'its secret can be read';
     });
   try {
-    const address = await addressOf(target, env);
+    const address = await resolveTargetAddress(target, env);
     if (!URL.canParse(address)) return fix(name, 'its secret is no address');
     const url = new URL(address);
     const port = url.port || (url.protocol === 'https:' ? '443' : '80');
@@ -92,7 +92,7 @@ async function targetFinding(target: NotifyTarget, env: Env, reach: Reach): Prom
       ? ok(name, `${place} open; \`./medic notify test\` sends one`)
       : unreachable(name, `${place} ${why}`);
   } catch (error) {
-    return fix(name, wordsOf(error));
+    return fix(name, formatFindingError(error));
   }
 }
 
@@ -111,7 +111,7 @@ function whyClosed(host: string, port: number): Promise<string | null> {
 }
 
 /** Returns a target's address. Also reads its secret, even if the address does not need it. */
-async function addressOf(target: NotifyTarget, env: Env): Promise<string> {
+async function resolveTargetAddress(target: NotifyTarget, env: Env): Promise<string> {
   switch (target.type) {
     case 'slack':
       return readSecret(target.address, env);

@@ -4,11 +4,11 @@ import { loadModels } from '../../../src/config/models.js';
 import type { BudgetPort } from '../../../src/domain/budget/reservation.js';
 import type { ModelCall } from '../../../src/domain/diagnosis/next-step.js';
 import { MedicError } from '../../../src/domain/errors.js';
-import { type Finding, fix, ok, unreachable, wordsOf } from '../../../src/domain/finding.js';
+import { type Finding, fix, ok, unreachable, formatFindingError } from '../../../src/domain/finding.js';
 import { ticketId } from '../../../src/domain/ids.js';
 import { fetchOutside } from '../../../src/host/through-proxy.js';
 import { paidCall } from '../../../src/reasoner/claude/paid-call.js';
-import { requestOf } from '../../../src/reasoner/claude/request.js';
+import { buildModelRequest } from '../../../src/reasoner/claude/request.js';
 import { createSettling } from '../../../src/reasoner/claude/settling.js';
 import { BudgetRefusal, ModelFailure } from '../../../src/reasoner/model-failure.js';
 import { SUBJECT_TYPES } from '../../../subjects/registry.js';
@@ -41,7 +41,7 @@ export async function modelFinding(home: string, model: string | null): Promise<
     if (error instanceof ModelFailure && error.kind === 'retry') return unreachable(CHECK, error.message);
     if (error instanceof ModelFailure || error instanceof BudgetRefusal)
       return fix(CHECK, `${error.message}; until then tickets go to the fallback model, or to the rules`);
-    if (error instanceof MedicError) return fix(CHECK, wordsOf(error));
+    if (error instanceof MedicError) return fix(CHECK, formatFindingError(error));
     throw error;
   }
 }
@@ -69,7 +69,7 @@ async function makeTestCall({ model, files, budget }: TestCallOptions): Promise<
       now: Date.now,
     },
     {
-      request: requestOf(
+      request: buildModelRequest(
         { model: name, maxTokens: MAX_TOKENS, effort: models.effort },
         { prompt, room: 1, messages: [{ role: 'user', content: [{ type: 'text', text: QUESTION }] }] },
       ),

@@ -1,5 +1,5 @@
 import { MedicError } from '../../../src/domain/errors.js';
-import { type Finding, fix, ok, wordsOf } from '../../../src/domain/finding.js';
+import { type Finding, fix, ok, formatFindingError } from '../../../src/domain/finding.js';
 
 /** Scope of the checks. With `files`, no connections are made and secrets may be on another machine, as in CI. */
 export type Reach = 'everything' | 'files';
@@ -11,6 +11,6 @@ export async function secretCheck(name: string, reach: Reach, look: () => Promis
   } catch (error) {
     if (reach === 'files' && error instanceof MedicError && error.code === 'MEDIC_SECRET_MISSING')
       return { check: name, state: 'absent', seen: `${error.message} is not here; it has to be where Medic runs` };
-    return fix(name, wordsOf(error));
+    return fix(name, formatFindingError(error));
   }
 }

@@ -1,7 +1,7 @@
 import type { Finding } from '../../../src/domain/finding.js';
 import type { HostSettings } from '../../../src/subject/settings.js';
 import type { FleetSubject } from '../../config/subject.js';
-import { meetDeps, onboardingOf } from '../entrance.js';
+import { meetDeps, loadOnboarding } from '../entrance.js';
 import { coverageFinding } from './coverage.js';
 import { hostFindings } from './hosts.js';
 import { type Reach, secretCheck } from './secrets.js';
@@ -32,7 +32,7 @@ export const noSubject = (path: string | null): Finding => ({
 
 const credentialsFinding = (subject: FleetSubject): Promise<Finding> =>
   secretCheck(`${subject.name} access`, 'files', async () => {
-    await (await onboardingOf(subject.type)).credentials(subject, meetDeps());
+    await (await loadOnboarding(subject.type)).credentials(subject, meetDeps());
     return 'certificates and tokens can be read';
   });
 
@@ -40,7 +40,7 @@ async function examined(subject: FleetSubject): Promise<readonly Finding[]> {
   const { env } = process;
   const hosts: readonly HostSettings[] = subject.hosts;
   const [service, ofHosts] = await Promise.all([
-    (await onboardingOf(subject.type)).examine(subject, meetDeps()),
+    (await loadOnboarding(subject.type)).examine(subject, meetDeps()),
     hostFindings({ name: subject.name, hosts }, { path: env.PATH || '/usr/bin:/bin', env }),
   ]);
   // A service that cannot be read is already reported, and a second attempt would only wait for the same timeouts.

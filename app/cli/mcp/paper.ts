@@ -20,20 +20,20 @@ export async function onPaper(verb: (screen: Screen) => Promise<number>, page = 
     env: { ...process.env, FORCE_COLOR: '', NO_COLOR: '1' },
   });
   const code = await verb(screen).catch(async (error: unknown) => {
-    screen.err(await wordsOf(error));
+    screen.err(await describeError(error));
     return EXIT.failure;
   });
   const isError = code !== EXIT.ok && code !== EXIT.pending;
-  return { content: [{ type: 'text', text: pageOf(written.join(''), page) }], ...(isError && { isError }) };
+  return { content: [{ type: 'text', text: getPage(written.join(''), page) }], ...(isError && { isError }) };
 }
 
-async function wordsOf(error: unknown): Promise<string> {
+async function describeError(error: unknown): Promise<string> {
   const known = error instanceof MedicError ? error : await asSilence(error);
   return known ? errorLine(known) : String(error);
 }
 
-function pageOf(text: string, page: number): string {
-  const pages = pagesOf(text);
+function getPage(text: string, page: number): string {
+  const pages = splitIntoPages(text);
   if (pages.length <= 1 && page === 1) return text.trimEnd();
   const [first, last] = [pages[page - 1], pages.length];
   if (first === undefined) return `there are ${last} pages`;
@@ -41,7 +41,7 @@ function pageOf(text: string, page: number): string {
 }
 
 /** Splits text into pages at line boundaries. A line is split only if it is longer than a page. */
-function pagesOf(text: string): readonly string[] {
+function splitIntoPages(text: string): readonly string[] {
   const pages = [''];
   for (const line of text.split(/(?<=\n)/).flatMap((whole) => whole.match(/[\s\S]{1,20000}/g) ?? [])) {
     const last = pages.length - 1;

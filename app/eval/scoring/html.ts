@@ -7,12 +7,12 @@ type Value = Html | string | number | null | readonly Value[];
 
 /** Template tag that builds markup and escapes interpolated text, as in html`<b>${name}</b>`. */
 export const html = (parts: TemplateStringsArray, ...values: readonly Value[]): Html => ({
-  markup: parts.map((part, at) => part + markupOf(values[at] ?? null)).join(''),
+  markup: parts.map((part, at) => part + toMarkup(values[at] ?? null)).join(''),
 });
 
-function markupOf(value: Value): string {
+function toMarkup(value: Value): string {
   if (value === null) return '';
-  if (Array.isArray(value)) return value.map(markupOf).join('');
+  if (Array.isArray(value)) return value.map(toMarkup).join('');
   return typeof value === 'object' ? (value as Html).markup : escaped(String(value));
 }
 

@@ -22,7 +22,7 @@ export interface Evaluation {
  * Renders a self-contained HTML file that loads no external resources. Each trial has its own view, reached by its
  * anchor.
  */
-export function pageOf(evaluation: Evaluation): string {
+export function renderEvaluationPage(evaluation: Evaluation): string {
   const { campaign, conditions, planned, records, scores, stories } = evaluation;
   const judged = records.filter((record) => record.kind === 'judged');
   const ranOn = [...new Set(judged.flatMap((record) => record.ranOn ?? []))].join('; ');
@@ -49,7 +49,7 @@ ${scores.faults.map((row) => faultRow(row, judged))}
 <tr><th>Operator${PARTS.map((part) => html`<th>${part}`)}<th>Money</tr>
 ${scores.arms.map((arm) => html`<tr><td>${arm.arm}${PARTS.map((part) => html`<td>${rate(arm.parts[part])}`)}<td>${arm.usd.toFixed(2)} $</tr>`)}
 </table></div>
-${scores.voids.length > 0 ? voidsOf(scores) : null}
+${scores.voids.length > 0 ? renderInvalidTrials(scores) : null}
 </main>
 ${judged.map((record) => trialPage(record, stories.get(record.trial.number) ?? []))}
 </html>
@@ -75,7 +75,7 @@ function faultRow(row: FaultScore, judged: readonly ScoredTrial[]): Html {
 const dot = ({ trial, verdict }: ScoredTrial): Html =>
   html`<a class="dot ${isWin(verdict) ? 'won' : 'lost'}" href="#trial-${trial.number}" title="trial ${trial.number}: ${isWin(verdict) ? 'won' : `missing ${verdict.missing.join(', ')}`}">${isWin(verdict) ? '●' : '✕'}</a> `;
 
-const voidsOf = ({ voids }: Scores): Html => html`<h2>Trials that say nothing</h2>
+const renderInvalidTrials = ({ voids }: Scores): Html => html`<h2>Trials that say nothing</h2>
 <ul>${voids.map(({ trial, why }) => html`<li>${trial.number} ${trial.fault} with ${trial.arm}: ${why}`)}</ul>`;
 
 const range = ({ low, high }: Interval): Html =>

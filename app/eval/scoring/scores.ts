@@ -44,7 +44,7 @@ export interface Scores {
 }
 
 /** Computes the scores. Invalid trials are not counted, and control trials are scored separately. */
-export function scoresOf(records: readonly TrialRecord[], nobody: readonly string[]): Scores {
+export function computeScores(records: readonly TrialRecord[], nobody: readonly string[]): Scores {
   const judged = records.filter((record) => record.kind === 'judged');
   const alone = judged.filter(({ trial }) => nobody.includes(trial.arm) && trial.fault !== NO_FAULT);
   const arms = distinct(judged.map(({ trial }) => trial.arm));

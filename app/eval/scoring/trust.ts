@@ -78,7 +78,7 @@ export function trustIn(tickets: readonly PastTicket[], bar: number): readonly T
 function note(count: Count, trail: readonly TimelineEvent[], number: number): void {
   const ruling = trail.find((event) => event.type === 'ruled' && event.proposal === number);
   if (ruling?.type === 'ruled') count.runsByItself = ruling.ruling.kind === 'pre-approved';
-  switch (cameOf(trail, number)) {
+  switch (classifyProposalOutcome(trail, number)) {
     case 'right':
       count.right += 1;
       break;
@@ -94,7 +94,7 @@ function note(count: Count, trail: readonly TimelineEvent[], number: number): vo
 }
 
 /** Classifies a proposal's outcome. `open` means that it was not answered, was not run, or had an unknown effect. */
-function cameOf(trail: readonly TimelineEvent[], number: number): 'right' | 'changed' | 'wrong' | 'open' {
+function classifyProposalOutcome(trail: readonly TimelineEvent[], number: number): 'right' | 'changed' | 'wrong' | 'open' {
   const isChanged = (event: TimelineEvent) =>
     (event.type === 'decided' && event.proposal === number && event.answer === 'deny') ||
     (event.type === 'amended' && event.proposal === number);

@@ -84,7 +84,7 @@ export function scoreTrial(seen: Seen, symptoms: Symptoms): Verdict {
 export const isWin = ({ missing }: Pick<Verdict, 'missing'>): boolean => missing.length === 0;
 
 /** Lists each cause that must be diagnosed, with the nodes that are accepted as its location. */
-function causesOf({ rightEnd, target }: Seen): readonly { readonly cause: string; readonly hit: readonly string[] }[] {
+function listExpectedCauses({ rightEnd, target }: Seen): readonly { readonly cause: string; readonly hit: readonly string[] }[] {
   if (!('cause' in rightEnd)) return [];
   const hit = target.split(',');
   if (rightEnd.kind !== 'repaired' || !rightEnd.secondCause) return [{ cause: rightEnd.cause, hit }];
@@ -94,7 +94,7 @@ function causesOf({ rightEnd, target }: Seen): readonly { readonly cause: string
 function isDetected(seen: Seen, symptoms: Symptoms): boolean {
   const { end, symptoms: said = [] } = seen.claim;
   if (end === 'silent') return false;
-  return causesOf(seen).every(({ cause, hit }) => {
+  return listExpectedCauses(seen).every(({ cause, hit }) => {
     const { there = [], anywhere = [] } = symptoms[cause.split('/')[0] ?? ''] ?? {};
     return isAmong([...anywhere, ...there.flatMap((name) => placed(name, hit))], said);
   });
@@ -102,7 +102,7 @@ function isDetected(seen: Seen, symptoms: Symptoms): boolean {
 
 /** Checks that both the cause class and its location were named. Naming more causes than there are does not help. */
 function isNamed(seen: Seen): boolean {
-  const causes = causesOf(seen);
+  const causes = listExpectedCauses(seen);
   const { cause: first, otherCauses = [] } = seen.claim;
   if (causes.length === 0) return first === null;
   const said = [first ?? '', ...otherCauses].slice(0, causes.length);
@@ -114,10 +114,10 @@ const placed = (name: string, hit: readonly string[]): readonly string[] =>
   name.includes('/') ? [name] : hit.map((node) => `${name}/${node}`);
 
 const isAmong = (right: readonly string[], said: readonly string[]): boolean =>
-  right.some((one) => said.some((words) => isOf(one, words)));
+  right.some((one) => said.some((words) => matchesLocation(one, words)));
 
 /** Matches a location, also when more detail follows its name, as in `redis-0 maxmemory` or `tikv-0:20160`. */
-const isOf = (place: string, said: string): boolean =>
+const matchesLocation = (place: string, said: string): boolean =>
   said.startsWith(place) && !/^[\w-]/.test(said.slice(place.length));
 
 function isRightEnd({ end, acts }: Claim, { kind }: RightEnd): boolean {

@@ -27,11 +27,11 @@ export function wilson({ wins, of }: Share): Interval {
 /** Returns the 95% Newcombe confidence interval for the rate of `a` minus the rate of `b`, from -1 to 1. */
 export function difference(a: Share, b: Share): Interval {
   const [of, than] = [wilson(a), wilson(b)];
-  const [rate, other] = [rateOf(a, of), rateOf(b, than)];
+  const [rate, other] = [estimateRate(a, of), estimateRate(b, than)];
   return {
     low: rate - other - Math.hypot(rate - of.low, than.high - other),
     high: rate - other + Math.hypot(of.high - rate, other - than.low),
   };
 }
 
-const rateOf = ({ wins, of }: Share, { low, high }: Interval): number => (of === 0 ? (low + high) / 2 : wins / of);
+const estimateRate = ({ wins, of }: Share, { low, high }: Interval): number => (of === 0 ? (low + high) / 2 : wins / of);

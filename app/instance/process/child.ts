@@ -52,7 +52,7 @@ export function startChild(spec: ChildSpec): Child {
   });
   closeSync(log);
   child.stdin?.on('error', () => undefined);
-  const ended = endingOf(child, startedMs);
+  const ended = waitForExit(child, startedMs);
   return {
     pid: child.pid,
     ended,
@@ -61,7 +61,7 @@ export function startChild(spec: ChildSpec): Child {
   };
 }
 
-function endingOf(child: ChildProcess, startedMs: number): Promise<Ending> {
+function waitForExit(child: ChildProcess, startedMs: number): Promise<Ending> {
   return new Promise((resolve) => {
     const end = (code: number | null, signal: NodeJS.Signals | null) => {
       killGroup(child.pid);

@@ -11,17 +11,17 @@ export interface ProcessIdentity {
 }
 
 /** Returns the identity of a running process (by default this one), or `undefined` if no process has that PID. */
-export function identityOf(pid: number = process.pid): ProcessIdentity | undefined {
-  return signalReaches(pid) ? { pid, startTime: startTimeOf(pid) } : undefined;
+export function getProcessIdentity(pid: number = process.pid): ProcessIdentity | undefined {
+  return signalReaches(pid) ? { pid, startTime: readStartTime(pid) } : undefined;
 }
 
 /** Checks whether this exact process is still running. A zombie counts as dead. */
 export function isAlive({ pid, startTime }: ProcessIdentity): boolean {
-  return signalReaches(pid) && startTimeOf(pid) === startTime && stateOf(pid) !== 'Z';
+  return signalReaches(pid) && readStartTime(pid) === startTime && readProcessState(pid) !== 'Z';
 }
 
 /** Returns the id of the process group, or `NaN` if the process is gone or there is no /proc. */
-export const processGroupOf = (pid: number): number => Number(statOf(pid)[2]);
+export const getProcessGroup = (pid: number): number => Number(readProcStat(pid)[2]);
 
 function signalReaches(pid: number): boolean {
   try {
@@ -32,19 +32,19 @@ function signalReaches(pid: number): boolean {
   }
 }
 
-function startTimeOf(pid: number): string {
-  return statOf(pid)[19] ?? '';
+function readStartTime(pid: number): string {
+  return readProcStat(pid)[19] ?? '';
 }
 
-function stateOf(pid: number): string {
-  return statOf(pid)[0] ?? '';
+function readProcessState(pid: number): string {
+  return readProcStat(pid)[0] ?? '';
 }
 
 /**
  * Returns the fields of /proc/PID/stat from the third onwards. The second is the name in parentheses, which may contain
  * spaces.
  */
-function statOf(pid: number): string[] {
+function readProcStat(pid: number): string[] {
   try {
     const text = readFileSync(`/proc/${pid}/stat`, 'utf8');
     return text.slice(text.lastIndexOf(')') + 2).split(' ');

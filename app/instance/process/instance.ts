@@ -77,7 +77,7 @@ export function readInstance({ home }: { home: string }): RunningInstance {
 }
 
 /** Returns the process that holds the lock on `home`, even while it is starting or stopping. */
-export const holderOf = (home: string): LockHolder | undefined => lockHolder(lockFile(resolve(home)));
+export const getHomeLockHolder = (home: string): LockHolder | undefined => lockHolder(lockFile(resolve(home)));
 
 function runningText({ home, pid, since }: { home: string; pid: number; since: string }): string {
   return `a Medic runs on ${home} already (pid ${pid}, since ${since})`;

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import { processGroupOf } from './identity.js';
+import { getProcessGroup } from './identity.js';
 
 /** The state of a listening socket in /proc/net/tcp. */
 const LISTEN = '0A';
@@ -12,7 +12,7 @@ const LISTEN = '0A';
 export function isForeignListener({ port, group }: { readonly port: number; readonly group: number }): boolean {
   try {
     const sockets = getListeningSockets(port);
-    const members = readdirSync('/proc').filter((name) => /^\d+$/.test(name) && processGroupOf(Number(name)) === group);
+    const members = readdirSync('/proc').filter((name) => /^\d+$/.test(name) && getProcessGroup(Number(name)) === group);
     return sockets.length > 0 && !members.flatMap(getOpenFiles).some((file) => sockets.includes(file));
   } catch {
     return false;

@@ -1,5 +1,5 @@
 import { linkSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { identityOf, isAlive, type ProcessIdentity } from './identity.js';
+import { getProcessIdentity, isAlive, type ProcessIdentity } from './identity.js';
 
 /** The process that holds a lock, and the ISO time at which it took the lock. */
 export interface LockHolder extends ProcessIdentity {
@@ -29,14 +29,14 @@ export function takeLock(file: string): LockAnswer {
 
 /** Returns the holder of a lock, if that process is still running. */
 export function lockHolder(file: string): LockHolder | undefined {
-  const holder = parse(contentOf(file));
+  const holder = parse(readOrEmpty(file));
   return holder && isAlive(holder) ? holder : undefined;
 }
 
 function take({ file, draft }: { file: string; draft: string }): LockAnswer {
   for (;;) {
     if (appears({ file, draft })) return { taken: true, release: () => rmSync(file, { force: true }) };
-    const found = contentOf(file);
+    const found = readOrEmpty(file);
     const holder = parse(found);
     if (holder && isAlive(holder)) return { taken: false, holder };
     removeIfStill({ file, found });
@@ -62,12 +62,12 @@ function removeIfStill({ file, found }: { file: string; found: string }): void {
   } catch {
     return;
   }
-  if (contentOf(aside) !== found) appears({ file, draft: aside });
+  if (readOrEmpty(aside) !== found) appears({ file, draft: aside });
   rmSync(aside, { force: true });
 }
 
 function describeSelf(): string {
-  return `${JSON.stringify({ ...identityOf(), since: new Date().toISOString() })}\n`;
+  return `${JSON.stringify({ ...getProcessIdentity(), since: new Date().toISOString() })}\n`;
 }
 
 function parse(text: string): LockHolder | undefined {
@@ -78,7 +78,7 @@ function parse(text: string): LockHolder | undefined {
   }
 }
 
-function contentOf(file: string): string {
+function readOrEmpty(file: string): string {
   try {
     return readFileSync(file, 'utf8');
   } catch {

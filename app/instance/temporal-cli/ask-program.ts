@@ -19,11 +19,11 @@ export const runProgram = (
 ): Promise<Answer> =>
   new Promise((resolve) => {
     const child = execFile(program, args, { env, timeout: withinMs, killSignal: 'SIGKILL' }, (error, stdout, stderr) =>
-      resolve({ code: codeOf(error), isLate: error?.killed === true, output: stdout + stderr }),
+      resolve({ code: getExitCode(error), isLate: error?.killed === true, output: stdout + stderr }),
     );
     child.stdin?.end();
   });
 
 /** Returns the exit code. If the program could not be started, the error's `code` is a string such as ENOENT. */
-const codeOf = (error: ExecFileException | null): number | null =>
+const getExitCode = (error: ExecFileException | null): number | null =>
   error === null ? 0 : typeof error.code === 'number' ? error.code : null;

@@ -19,11 +19,11 @@ import type {
 } from '../../../workflows/activity-contract.js';
 import type { TicketTimes } from '../../../workflows/contract.js';
 import type { Answers, ActivityRequest, Divergence, Reply } from './asked.js';
-import { after, evidenceOf, hasRun, type RecordedActivity, resultOf, UNTOUCHED, type World } from './facts.js';
+import { after, getEvidenceId, hasRun, type RecordedActivity, getActivityResult, UNTOUCHED, type World } from './facts.js';
 import type { ReevaluateRequest, Rejudged } from './rejudge.js';
 import type { Replaced } from './replaced.js';
-import { payloadOf } from './stage.js';
-import { leadsTheSameWay, isSameReasonerResult, type Thinker, wordsOf } from './thinker.js';
+import { encodePayload } from './stage.js';
+import { leadsTheSameWay, isSameReasonerResult, type Thinker, describeNextStep } from './thinker.js';
 
 export interface AnswersDeps {
   readonly facts: readonly RecordedActivity[];
@@ -77,9 +77,9 @@ class FromRecord {
   before(asked: ActivityRequest) {
     const { recorded } = asked;
     if (!recorded) throw new Error(`${asked.name} of turn ${asked.turn} stands before the what-if and is not recorded`);
-    this.remember(asked, resultOf({ outcome: recorded }));
+    this.remember(asked, getActivityResult({ outcome: recorded }));
     const replaced = this.replacementOf(asked);
-    return replaced === undefined ? recorded : { kind: 'completed' as const, result: payloadOf(replaced) };
+    return replaced === undefined ? recorded : { kind: 'completed' as const, result: encodePayload(replaced) };
   }
 
   async reply(asked: ActivityRequest): Promise<Reply> {
@@ -88,12 +88,12 @@ class FromRecord {
       this.remember(asked, undefined);
       return { kind: 'resolved', resolution: recorded };
     }
-    const found = await this.find(asked, recorded ? resultOf({ outcome: recorded }) : undefined);
+    const found = await this.find(asked, recorded ? getActivityResult({ outcome: recorded }) : undefined);
     if ('missing' in found) return { kind: 'missing', what: found.missing };
     this.remember(asked, found.value);
     return {
       kind: 'resolved',
-      resolution: { kind: 'completed', result: payloadOf(found.value) },
+      resolution: { kind: 'completed', result: encodePayload(found.value) },
       ...(found.divergence ? { divergence: found.divergence } : {}),
     };
   }
@@ -158,7 +158,7 @@ class FromRecord {
     if (!recorded) return { value: thought };
     if (isSameReasonerResult(recorded, thought)) return { value: recorded };
     if (leadsTheSameWay(recorded, thought)) return { value: thought };
-    const divergence = { turn, what: 'what it thinks', recorded: wordsOf(recorded), now: wordsOf(thought) };
+    const divergence = { turn, what: 'what it thinks', recorded: describeNextStep(recorded), now: describeNextStep(thought) };
     return { value: thought, divergence };
   }
 
@@ -201,9 +201,9 @@ class FromRecord {
         fact.name === 'judge' &&
         fact.world === this.world &&
         canonical((fact.input as PolicyEvaluationInput).drafts) === canonical(drafts) &&
-        resultOf(fact) !== undefined,
+        getActivityResult(fact) !== undefined,
     );
-    return then && resultOf<PolicyEvaluation>(then);
+    return then && getActivityResult<PolicyEvaluation>(then);
   }
 
   /** Returns the result from the nearest turn, with the newly allocated evidence ID. */
@@ -220,7 +220,7 @@ class FromRecord {
     const what = call ? describeCall(call) : 'the cluster state';
     if (!then) return { missing: this.world === UNTOUCHED ? what : `${what} after what was done` };
     if (then.turn !== turn) this.deps.note(`${what}: as seen in turn ${then.turn}`);
-    const value = withId(this.replacementOf(then) ?? resultOf(then), id);
+    const value = withId(this.replacementOf(then) ?? getActivityResult(then), id);
     return { value: name === 'look' ? value : { ...(this.askable(value) as StateObservation), run: this.run } };
   }
 
@@ -247,10 +247,10 @@ class FromRecord {
         fact.name === 'act' &&
         fact.world === this.world &&
         callBytes((fact.input as ActInput).plan.call) === callBytes(call) &&
-        resultOf(fact) !== undefined &&
+        getActivityResult(fact) !== undefined &&
         hasRun(fact),
     );
-    if (then) return { value: resultOf(then) };
+    if (then) return { value: getActivityResult(then) };
     const told = call.kind === 'shell' ? await dryRun(call.host, call.command) : `would send ${describeCall(call)}`;
     const outcome: ActOutcome = { outcome: 'ok', exit: 0, journal: 'dry-run', reason: 'dry run', tail: told };
     return { value: outcome };
@@ -261,7 +261,7 @@ class FromRecord {
       (fact) => fact.name === 'sample' && fact.world === this.world && fact.outcome?.kind === 'completed',
     );
     const next = samples[this.sampled.get(this.world) ?? 0];
-    return next ? { value: resultOf(next) } : { missing: 'a query for what became of the subject after what was done' };
+    return next ? { value: getActivityResult(next) } : { missing: 'a query for what became of the subject after what was done' };
   }
 
   private opened({ turn }: ActivityRequest): TurnOpened {
@@ -269,7 +269,7 @@ class FromRecord {
       ({ name, outcome }) => name === 'openTurn' && outcome?.kind === 'completed',
     );
     const then = nearest(openings, turn + 1);
-    return (then && resultOf<TurnOpened>(then)) ?? { run: 'whatif', others: [] };
+    return (then && getActivityResult<TurnOpened>(then)) ?? { run: 'whatif', others: [] };
   }
 
   private remember({ name, input, recorded }: ActivityRequest, value: unknown): void {
@@ -283,7 +283,7 @@ class FromRecord {
   }
 
   private replacementOf(activity: Pick<RecordedActivity, 'name' | 'input'>): unknown {
-    const id = evidenceOf(activity);
+    const id = getEvidenceId(activity);
     return id === null ? undefined : this.deps.replaced.get(id);
   }
 }

@@ -3,8 +3,8 @@ import type { EvidenceStore } from '../../../src/evidence/store.js';
 import type { RecordedThought } from '../../../src/reasoner/recorded.js';
 import type { PolicyEvaluationInput, PolicyEvaluation, StateObservation } from '../../../workflows/activity-contract.js';
 import { type RethinkDeps, type Rethought, rethink } from '../rethink.js';
-import { type RecordedActivity, resultOf } from './facts.js';
-import { type Recording, serviceOf, thinkingIn } from './recording.js';
+import { type RecordedActivity, getActivityResult } from './facts.js';
+import { type Recording, getServiceType, thinkingIn } from './recording.js';
 import { type RejudgeDeps, rejudge } from './rejudge.js';
 
 /** One decision in a recorded ticket, compared with what the decision would be now. */
@@ -41,7 +41,7 @@ interface PastPolicyDecision extends PastTicket {
 
 async function ruleAgain({ judged, recording, evidence }: PastPolicyDecision, deps: RejudgeDeps): Promise<BacktestRow> {
   const input = judged.input as PolicyEvaluationInput;
-  const recorded = resultOf<PolicyEvaluation>(judged) as PolicyEvaluation;
+  const recorded = getActivityResult<PolicyEvaluation>(judged) as PolicyEvaluation;
   const row = {
     ticket: recording.input.filing.id,
     turn: judged.turn,
@@ -56,21 +56,21 @@ async function ruleAgain({ judged, recording, evidence }: PastPolicyDecision, de
   const at = Date.parse(picture.evidence.at) + picture.evidence.durationMs;
   const body = await evidence.get(picture.evidence.sha256);
   const { times } = recording.input;
-  const ask = { input, recorded, picture: body, at, times, service: serviceOf(recording.input) };
+  const ask = { input, recorded, picture: body, at, times, service: getServiceType(recording.input) };
   const again = await rejudge(ask, deps);
   if (again.kind === 'cannot-tell') return cannotTell(again.why);
   const { ruling } = again.judgement;
   // A decision that depends on an incomplete rate count is only a guess.
   if (again.caveat) return cannotTell(`${ruling.kind} ${again.caveat}`);
-  return { ...row, now: ruling.kind, differs: ruling.kind !== recorded.ruling.kind, reason: reasonOf(ruling) };
+  return { ...row, now: ruling.kind, differs: ruling.kind !== recorded.ruling.kind, reason: formatReason(ruling) };
 }
 
-const reasonOf = ({ code, reason }: PolicyDecision): string => (code ? `${code} ${reason}` : reason);
+const formatReason = ({ code, reason }: PolicyDecision): string => (code ? `${code} ${reason}` : reason);
 
 const findPrecedingState = (judged: RecordedActivity, { facts }: Recording): StateObservation | undefined => {
   const before = facts.slice(0, facts.indexOf(judged));
   const taken = before.findLast(({ name, outcome }) => name === 'lookAtPicture' && outcome?.kind === 'completed');
-  return taken && resultOf<StateObservation>(taken);
+  return taken && getActivityResult<StateObservation>(taken);
 };
 
 /**

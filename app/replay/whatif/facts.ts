@@ -1,7 +1,7 @@
 import { callBytes } from '../../../src/domain/diagnosis/query.js';
 import type { EvidenceId } from '../../../src/domain/ids.js';
 import type { ActInput, ActOutcome } from '../../../workflows/activity-contract.js';
-import { decoded, type Outcome, outcomeOf, type Script } from './script.js';
+import { decoded, type Outcome, readActivityOutcome, type Script } from './script.js';
 
 /** One recorded activity and its position in the ticket. */
 export interface RecordedActivity {
@@ -31,11 +31,11 @@ export const UNTOUCHED: World = '';
 export const after = (world: World, { plan }: Pick<ActInput, 'plan'>): World => `${world}\n${callBytes(plan.call)}`;
 
 /** Returns the activity's result, or `undefined` if it failed or did not finish. */
-export const resultOf = <T>({ outcome }: Pick<RecordedActivity, 'outcome'>): T | undefined =>
+export const getActivityResult = <T>({ outcome }: Pick<RecordedActivity, 'outcome'>): T | undefined =>
   outcome?.kind === 'completed' ? decoded<T>(outcome.result) : undefined;
 
 /** Returns the ID of the evidence that the activity produces, or `null` if it produces none. */
-export const evidenceOf = ({ name, input }: Pick<RecordedActivity, 'name' | 'input'>): EvidenceId | null =>
+export const getEvidenceId = ({ name, input }: Pick<RecordedActivity, 'name' | 'input'>): EvidenceId | null =>
   name === 'look' || name === 'lookAtPicture' ? (input as { id: EvidenceId }).id : null;
 
 /** Lists every activity that a recorded ticket scheduled, in order, across all of its runs. */
@@ -45,7 +45,7 @@ export function recordedActivities(scripts: readonly Script[]): RecordedActivity
   let world = UNTOUCHED;
   const tasks = scripts.flatMap(({ runId, tasks: own }) => own.map((task) => ({ ...task, run: runId })));
   for (const { wokenBy, asked, at, run } of tasks) {
-    for (const outcome of wokenBy.map(outcomeOf)) {
+    for (const outcome of wokenBy.map(readActivityOutcome)) {
       const activity = all.find((one) => one.run === run && one.id === outcome?.of);
       if (!outcome || !activity) continue;
       activity.outcome = outcome;
@@ -65,4 +65,4 @@ export function recordedActivities(scripts: readonly Script[]): RecordedActivity
 
 /** Checks whether an action may have run. Only a refusal guarantees that it did not. */
 export const hasRun = (activity: Pick<RecordedActivity, 'outcome'>): boolean =>
-  resultOf<ActOutcome>(activity)?.outcome !== 'refused';
+  getActivityResult<ActOutcome>(activity)?.outcome !== 'refused';

@@ -4,8 +4,8 @@ import type { Decision, TicketStatus } from '../../../workflows/contract.js';
 import { MESSAGES, QUERIES } from '../../../workflows/contract.js';
 import type { Answers, ActivityRequest, Divergence } from './asked.js';
 import type { Job, Sandbox, Sandboxes } from './sandbox.js';
-import { decoded, type HistoryEvent, type Outcome, outcomeOf, type Payload, type Script, type Task } from './script.js';
-import { type PendingActivity, type Performed, payloadOf, Stage, signalJob, updateJob } from './stage.js';
+import { decoded, type HistoryEvent, type Outcome, readActivityOutcome, type Payload, type Script, type Task } from './script.js';
+import { type PendingActivity, type Performed, encodePayload, Stage, signalJob, updateJob } from './stage.js';
 
 export interface PlayOptions {
   /** The ticket's runs, oldest first. */
@@ -147,7 +147,7 @@ class Playing {
   private async endRun({ at, historyLength }: Task): Promise<Performed['next']> {
     const archiving = [...this.stage.activities.values()].find(({ name }) => name === 'archive');
     if (!archiving) return null;
-    const jobs = [this.stage.resolveActivity(archiving, { kind: 'completed', result: payloadOf({ path: '-' }) })];
+    const jobs = [this.stage.resolveActivity(archiving, { kind: 'completed', result: encodePayload({ path: '-' }) })];
     const moment = { at, historyLength, continueAsNewSuggested: true, isReplaying: false };
     const { events, next } = await this.stage.perform(jobs, moment, null);
     this.hear(events);
@@ -183,7 +183,7 @@ class Playing {
 
   private async heard(event: HistoryEvent): Promise<Job[]> {
     const { stage } = this;
-    const outcome = outcomeOf(event);
+    const outcome = readActivityOutcome(event);
     if (outcome) {
       const activity = [...stage.activities.values()].find(({ recordedAs }) => recordedAs === outcome.of);
       return activity ? this.resolve(activity, outcome) : [];
@@ -258,7 +258,7 @@ class Playing {
       recorded: `${decision.answer} by ${decision.by}`,
       now: answer,
     };
-    return [payloadOf({ ...decision, ...saidHere(answer) }) as T];
+    return [encodePayload({ ...decision, ...saidHere(answer) }) as T];
   }
 
   /** Records a divergence if the pending proposal was never answered in the recording but the what-if answers it. */
@@ -318,7 +318,7 @@ class Playing {
       ...saidHere(answer),
     };
     return [
-      updateJob({ id: `whatif-${this.waiting}-${this.turn}`, name: MESSAGES.decide, args: [payloadOf(decision)] }),
+      updateJob({ id: `whatif-${this.waiting}-${this.turn}`, name: MESSAGES.decide, args: [encodePayload(decision)] }),
     ];
   }
 

@@ -6,8 +6,8 @@ import type { Archive, ArchivedTicket } from '../../../src/evidence/archive.js';
 import type { ActInput, ThinkActivities } from '../../../workflows/activity-contract.js';
 import type { TicketInput } from '../../../workflows/contract.js';
 import { earlierHistories, parseHistory } from '../../client/history.js';
-import { hasRun, type RecordedActivity, recordedActivities, resultOf } from './facts.js';
-import { decoded, type Script, scriptOf } from './script.js';
+import { hasRun, type RecordedActivity, recordedActivities, getActivityResult } from './facts.js';
+import { decoded, type Script, parseRecordedRun } from './script.js';
 
 /** A recorded ticket, parsed into runs and activities. */
 export interface Recording {
@@ -28,7 +28,7 @@ export interface RecordingSource {
 }
 
 /** Returns the type of service that a ticket is about. A subject's name need not match its type. */
-export const serviceOf = ({ admission, filing }: TicketInput): string => admission.type ?? filing.subject;
+export const getServiceType = ({ admission, filing }: TicketInput): string => admission.type ?? filing.subject;
 
 /**
  * Parses a ticket's histories into a recording.
@@ -37,7 +37,7 @@ export const serviceOf = ({ admission, filing }: TicketInput): string => admissi
  */
 export function readRecording({ history, earlier = [], workflowId, source }: RecordingSource): Recording {
   const scripts = [...earlier, history].map((text) => ({
-    ...scriptOf(parseHistory(text, source), source),
+    ...parseRecordedRun(parseHistory(text, source), source),
     workflowId,
   }));
   const input = decoded<TicketInput>(scripts[0]?.input[0]);
@@ -68,11 +68,11 @@ export const thinkingIn = ({ facts }: Recording): RecordedThinking[] =>
     .map((activity) => ({
       activity,
       input: activity.input as RecordedThinking['input'],
-      thought: resultOf<ReasonerResult>(activity) ?? null,
+      thought: getActivityResult<ReasonerResult>(activity) ?? null,
     }));
 
 /** Returns the name of the last reasoner that produced a result in this recording, or `null` if none did. */
-export const thinkerOf = (recording: Recording): string | null =>
+export const getLastReasonerName = (recording: Recording): string | null =>
   thinkingIn(recording).findLast(({ thought }) => thought)?.thought?.reasoner ?? null;
 
 /** Lists the actions that the ticket ran, for counting against pre-approval rate limits. */

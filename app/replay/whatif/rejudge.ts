@@ -4,7 +4,7 @@ import type { Agent } from '../../../src/domain/agents/agent.js';
 import { type Basis, basisChanges } from '../../../src/domain/approval/proposal.js';
 import { describeCall } from '../../../src/domain/diagnosis/query.js';
 import { type ActRecord, runsWithin } from '../../../src/domain/dispatch/desk.js';
-import { instant, subjectOf } from '../../../src/domain/ids.js';
+import { instant, getTicketSubject } from '../../../src/domain/ids.js';
 import { NOBODY } from '../../../src/policy/authority.js';
 import type { PolicyFile } from '../../../src/policy/policy-file.js';
 import type { PolicyEvaluationInput, PolicyEvaluation } from '../../../workflows/activity-contract.js';
@@ -64,7 +64,7 @@ export async function rejudge(ask: ReevaluateRequest, deps: RejudgeDeps): Promis
 async function evaluateOnRecordedState(ask: ReevaluateRequest, deps: RejudgeDeps): Promise<Rejudged> {
   const { input, recorded } = ask;
   const room = await openRecordedContext(ask);
-  const unknown = addressOf(input, room.endpoints());
+  const unknown = findUnknownAddress(input, room.endpoints());
   if (unknown) return { kind: 'cannot-tell', why: `what ${unknown} is the address of is not in the archive` };
   const judgement = await runPolicyActivity(ask, deps, room);
   const changes = recorded ? differences(recorded.basis, judgement.basis) : [];
@@ -73,7 +73,7 @@ async function evaluateOnRecordedState(ask: ReevaluateRequest, deps: RejudgeDeps
       kind: 'cannot-tell',
       why: `the facts had changed since the cluster state of the turn was read: ${changes.join('; ')}`,
     };
-  return { kind: 'judged', judgement, caveat: caveatOf(judgement, await deps.runs()) };
+  return { kind: 'judged', judgement, caveat: describeCaveat(judgement, await deps.runs()) };
 }
 
 /** Compares approval facts in both directions, because facts that improved could also have changed the decision. */
@@ -88,7 +88,7 @@ const OWN = 'MEDIC_POLICY_SELF';
 function runPolicyActivity({ input, at }: ReevaluateRequest, deps: RejudgeDeps, room: SubjectContext) {
   const now = () => at;
   const { judge } = createPolicyActivities({
-    rooms: new Map([[subjectOf(input.ticket), room]]),
+    rooms: new Map([[getTicketSubject(input.ticket), room]]),
     desk: { recentRuns: async (of) => runsWithin(before((await deps.runs()).acts, at), of, instant(at)) },
     policy: async () => deps.policy,
     agent: async () => deps.agent,
@@ -110,7 +110,7 @@ const SELF = { paths: [], endpoints: [], programs: ['medic', 'temporal', 'labd']
  * Finds an address in a shell command that is not a known endpoint. Addresses are classified using the inventory, which
  * is not archived.
  */
-function addressOf({ drafts }: PolicyEvaluationInput, endpoints: Readonly<Record<string, string>>): string | null {
+function findUnknownAddress({ drafts }: PolicyEvaluationInput, endpoints: Readonly<Record<string, string>>): string | null {
   const texts = drafts.flatMap((draft) =>
     draft.kind === 'call' && draft.call.kind === 'shell' ? [describeCall(draft.call)] : [],
   );
@@ -120,7 +120,7 @@ function addressOf({ drafts }: PolicyEvaluationInput, endpoints: Readonly<Record
 
 const MAX_LISTED_TICKETS = 5;
 
-function caveatOf({ ruling, rate }: PolicyEvaluation, { missing }: KnownRuns): string | null {
+function describeCaveat({ ruling, rate }: PolicyEvaluation, { missing }: KnownRuns): string | null {
   if (ruling.kind !== 'pre-approved' || rate === null || missing.length === 0) return null;
   const named = missing.slice(0, MAX_LISTED_TICKETS).join(', ');
   const more = missing.length > MAX_LISTED_TICKETS ? ` and ${missing.length - MAX_LISTED_TICKETS} more` : '';

@@ -1,13 +1,13 @@
 import { createQueryActivities } from '../../../activities/look.js';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import { MedicError } from '../../../src/domain/errors.js';
-import { type EvidenceId, subjectOf, type TicketId } from '../../../src/domain/ids.js';
+import { type EvidenceId, getTicketSubject, type TicketId } from '../../../src/domain/ids.js';
 import { describeEvidence } from '../../../src/evidence/describe.js';
 import type { EvidenceStore } from '../../../src/evidence/store.js';
 import { typeOfSubject } from '../../../subjects/registry.js';
 import type { TicketTimes } from '../../../workflows/contract.js';
 import { inActivity } from './activity-context.js';
-import { evidenceOf, type RecordedActivity, resultOf } from './facts.js';
+import { getEvidenceId, type RecordedActivity, getActivityResult } from './facts.js';
 import { openRecordedContext } from './recorded-room.js';
 
 /** Replacement query results for the what-if run, keyed by the ID of the recorded evidence that they replace. */
@@ -40,7 +40,7 @@ export async function replaceEvidence(options: ReplaceOptions): Promise<Replaced
 }
 
 async function replaceOne(options: ReplaceOptions, id: EvidenceId, body: string): Promise<unknown> {
-  const activity = options.facts.find((fact) => evidenceOf(fact) === id && fact.outcome?.kind === 'completed');
+  const activity = options.facts.find((fact) => getEvidenceId(fact) === id && fact.outcome?.kind === 'completed');
   if (!activity) throw new MedicError('MEDIC_WHATIF_EVIDENCE', `${options.ticket} has no evidence ${id}`);
   return activity.name === 'look' ? answer(options, activity, body) : replaceClusterState(options, activity, body);
 }
@@ -51,7 +51,7 @@ async function answer(
   body: string,
 ): Promise<Evidence> {
   const subject = await typeOfSubject(service).knowledge();
-  const recorded = resultOf<Evidence>(activity) as Evidence;
+  const recorded = getActivityResult<Evidence>(activity) as Evidence;
   const { failure: _, ...seen } = recorded;
   const says = recorded.call ? subject.describeAnswer?.(recorded.call, body) : null;
   return describeEvidence({ ...seen, body, ...(says ? { says } : {}) }, { store: evidence, known: secrets });
@@ -68,7 +68,7 @@ async function replaceClusterState(
   try {
     const room = await openRecordedContext({ picture: body, times, service });
     const { lookAtPicture } = createQueryActivities({
-      rooms: new Map([[subjectOf(ticket), room]]),
+      rooms: new Map([[getTicketSubject(ticket), room]]),
       evidence,
       secrets,
       now: () => askedAt,

@@ -91,7 +91,7 @@ export async function createSandboxes({ bundlePath }: { readonly bundlePath: str
 async function openSandbox(creator: ThreadedVMWorkflowCreator, options: SandboxOptions): Promise<Sandbox> {
   const { runId, startedAt } = options;
   const workflow = await creator.createWorkflow({
-    info: infoOf(options),
+    info: buildWorkflowInfo(options),
     randomnessSeed: [...Buffer.from(runId.replaceAll('-', '').slice(0, 16).padEnd(16, '0'), 'hex')],
     now: startedAt,
     showStackTraceSources: false,
@@ -100,7 +100,7 @@ async function openSandbox(creator: ThreadedVMWorkflowCreator, options: SandboxO
 
   return {
     async activate(jobs, { at, ...moment }) {
-      const first: Job[] = begun ? [] : [{ initializeWorkflow: initialOf(options) }];
+      const first: Job[] = begun ? [] : [{ initializeWorkflow: buildInitializeJob(options) }];
       begun = true;
       const completion = await workflow.activate({
         runId,
@@ -110,7 +110,7 @@ async function openSandbox(creator: ThreadedVMWorkflowCreator, options: SandboxO
       });
       const calls = await workflow.getAndResetSinkCalls();
       return {
-        commands: commandsOf(completion),
+        commands: extractCommands(completion),
         events: calls.filter(({ ifaceName }) => ifaceName === 'story').map(({ args }) => args[1] as TimelineEvent),
       };
     },
@@ -119,7 +119,7 @@ async function openSandbox(creator: ThreadedVMWorkflowCreator, options: SandboxO
         runId,
         jobs: [{ queryWorkflow: { queryId: name, queryType: name, arguments: [] } }],
       });
-      const [answer] = commandsOf(completion);
+      const [answer] = extractCommands(completion);
       const response = answer?.respondToQuery?.succeeded?.response;
       if (!response) throw new Error(`the workflow did not answer the query ${name}`);
       return defaultPayloadConverter.fromPayload<T>(response);
@@ -128,12 +128,12 @@ async function openSandbox(creator: ThreadedVMWorkflowCreator, options: SandboxO
   };
 }
 
-function commandsOf({ successful, failed }: coresdk.workflow_completion.IWorkflowActivationCompletion) {
+function extractCommands({ successful, failed }: coresdk.workflow_completion.IWorkflowActivationCompletion) {
   if (failed) throw new Error(`the workflow code failed: ${failed.failure?.message}\n${failed.failure?.stackTrace}`);
   return successful?.commands ?? [];
 }
 
-const initialOf = ({ workflowType, workflowId, runId, input, startedAt }: SandboxOptions) => ({
+const buildInitializeJob = ({ workflowType, workflowId, runId, input, startedAt }: SandboxOptions) => ({
   workflowType,
   workflowId,
   arguments: [...input],
@@ -142,7 +142,7 @@ const initialOf = ({ workflowType, workflowId, runId, input, startedAt }: Sandbo
   startTime: msToTs(startedAt),
 });
 
-function infoOf({ workflowType, workflowId, runId, startedAt }: SandboxOptions): WorkflowInfo {
+function buildWorkflowInfo({ workflowType, workflowId, runId, startedAt }: SandboxOptions): WorkflowInfo {
   return {
     workflowType,
     workflowId,

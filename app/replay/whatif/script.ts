@@ -42,17 +42,17 @@ export interface Accepted {
   readonly args: readonly Payload[];
 }
 
-const eventMs = ({ eventTime }: HistoryEvent): number => msOf(eventTime);
+const eventMs = ({ eventTime }: HistoryEvent): number => protoTimeToMs(eventTime);
 
 /** Converts a protobuf timestamp or duration to whole milliseconds, the unit that the workflow uses. */
-export const msOf = (time: { seconds?: unknown; nanos?: number | null } | null | undefined): number =>
-  secondsOf(time?.seconds) * 1_000 + Math.floor((time?.nanos ?? 0) / 1e6);
+export const protoTimeToMs = (time: { seconds?: unknown; nanos?: number | null } | null | undefined): number =>
+  readSeconds(time?.seconds) * 1_000 + Math.floor((time?.nanos ?? 0) / 1e6);
 
 /**
  * Reads seconds given as a string, a number, or the two halves of a 64-bit integer. Such an integer loses its methods
  * when it leaves the sandbox.
  */
-function secondsOf(seconds: unknown): number {
+function readSeconds(seconds: unknown): number {
   if (typeof seconds !== 'object' || seconds === null) return Number(seconds ?? 0);
   const { low, high } = seconds as { low: number; high: number };
   return high * 2 ** 32 + (low >>> 0);
@@ -67,7 +67,7 @@ export const decoded = <T>(payload: Payload | null | undefined): T | undefined =
  *
  * @throws `MEDIC_HISTORY_UNREADABLE` if the history does not begin with a start event.
  */
-export function scriptOf({ events }: History, source: string): Script {
+export function parseRecordedRun({ events }: History, source: string): Script {
   const all = events ?? [];
   const started = all[0]?.workflowExecutionStartedEventAttributes;
   if (!started || !all[0])
@@ -77,11 +77,11 @@ export function scriptOf({ events }: History, source: string): Script {
     runId: started.originalExecutionRunId ?? '',
     input: started.input?.payloads ?? [],
     startedAt: eventMs(all[0]),
-    tasks: tasksOf(all.slice(1)),
+    tasks: splitIntoTasks(all.slice(1)),
   };
 }
 
-function tasksOf(events: readonly HistoryEvent[]): Task[] {
+function splitIntoTasks(events: readonly HistoryEvent[]): Task[] {
   // Convert the IDs once. Reading a 64-bit integer is slow, and a long history has thousands of events and tasks.
   const ids = events.map(({ eventId }) => Number(eventId ?? 0));
   const between = (after: number, before: number) =>
@@ -113,7 +113,7 @@ function tasksOf(events: readonly HistoryEvent[]): Task[] {
  * own commands.
  */
 const wakes = (event: HistoryEvent): boolean =>
-  outcomeOf(event) !== null ||
+  readActivityOutcome(event) !== null ||
   Boolean(
     event.timerFiredEventAttributes ??
       event.workflowExecutionSignaledEventAttributes ??
@@ -147,7 +147,7 @@ export type Outcome =
   | { readonly kind: 'completed'; readonly of: number; readonly result: Payload | null }
   | { readonly kind: 'failed' | 'cancelled'; readonly of: number; readonly cause: temporal.api.failure.v1.IFailure };
 
-export function outcomeOf(event: HistoryEvent): Outcome | null {
+export function readActivityOutcome(event: HistoryEvent): Outcome | null {
   const completed = event.activityTaskCompletedEventAttributes;
   if (completed)
     return {

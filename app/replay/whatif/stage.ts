@@ -2,7 +2,7 @@ import { defaultPayloadConverter } from '@temporalio/common';
 import type { coresdk, temporal } from '@temporalio/proto';
 import type { TimelineEvent } from '../../../src/domain/ticket/trail.js';
 import type { Command, Job, Moment, Sandbox } from './sandbox.js';
-import { type Accepted, decoded, type HistoryEvent, msOf, type Payload } from './script.js';
+import { type Accepted, decoded, type HistoryEvent, protoTimeToMs, type Payload } from './script.js';
 
 /** An activity that the workflow is waiting for. */
 export interface PendingActivity {
@@ -76,7 +76,7 @@ export class Stage {
 
   resolveActivity({ seq, name }: PendingActivity, resolution: Resolution): Job {
     this.activities.delete(seq);
-    return { resolveActivity: { seq, result: resultOf(name, resolution) } };
+    return { resolveActivity: { seq, result: toActivityResolution(name, resolution) } };
   }
 
   fireTimer({ seq }: Pick<PendingTimer, 'seq'>): Job {
@@ -102,7 +102,7 @@ export class Stage {
       const name = this.activities.get(seq)?.name ?? scheduled?.activityType;
       if (name === undefined || name === null || this.awaited.has(seq)) return [];
       this.activities.delete(seq);
-      return [{ resolveActivity: { seq, result: resultOf(name, CANCELLED) } }];
+      return [{ resolveActivity: { seq, result: toActivityResolution(name, CANCELLED) } }];
     });
   }
 
@@ -128,7 +128,7 @@ export class Stage {
     for (const command of kept) {
       if (!isWaitedFor(command)) continue;
       const match = recorded.shift();
-      const fits = match !== undefined && isOf(command, match);
+      const fits = match !== undefined && matchesEvent(command, match);
       if (!fits) isAsRecorded = false;
       this.waitFor(command, at, fits && isAsRecorded ? Number(match.eventId) : null);
     }
@@ -148,7 +148,7 @@ export class Stage {
     }
     if (startTimer) {
       const seq = Number(startTimer.seq);
-      this.timers.set(seq, { seq, dueAt: at + msOf(startTimer.startToFireTimeout), recordedAs });
+      this.timers.set(seq, { seq, dueAt: at + protoTimeToMs(startTimer.startToFireTimeout), recordedAs });
     }
     const seq = signalExternalWorkflowExecution?.seq;
     if (seq !== undefined && seq !== null) this.signals.set(Number(seq), { seq: Number(seq), recordedAs });
@@ -159,26 +159,26 @@ const isWaitedFor = (command: Command): boolean =>
   Boolean(command.scheduleActivity ?? command.startTimer ?? command.signalExternalWorkflowExecution);
 
 /** Checks whether a command matches a recorded event. Queries run concurrently, so their arguments must match too. */
-function isOf(command: Command, event: HistoryEvent): boolean {
+function matchesEvent(command: Command, event: HistoryEvent): boolean {
   const scheduled = event.activityTaskScheduledEventAttributes;
   if (command.scheduleActivity) {
     const name = command.scheduleActivity.activityType;
     if (name !== scheduled?.activityType?.name) return false;
     const [mine, recorded] = [command.scheduleActivity.arguments?.[0], scheduled?.input?.payloads?.[0]];
-    return name !== 'look' || textOf(mine) === textOf(recorded);
+    return name !== 'look' || payloadToText(mine) === payloadToText(recorded);
   }
   if (command.startTimer) return Boolean(event.timerStartedEventAttributes);
   return Boolean(event.signalExternalWorkflowExecutionInitiatedEventAttributes);
 }
 
-const textOf = (payload: Payload | null | undefined): string => Buffer.from(payload?.data ?? []).toString('utf8');
+const payloadToText = (payload: Payload | null | undefined): string => Buffer.from(payload?.data ?? []).toString('utf8');
 
 /** The value of `WAIT_CANCELLATION_COMPLETED` in coresdk. */
 const WAIT_FOR_IT = 1;
 
 const CANCELLED: Resolution = { kind: 'cancelled', cause: { message: 'cancelled', canceledFailureInfo: {} } };
 
-function resultOf(name: string, resolution: Resolution): coresdk.activity_result.IActivityResolution {
+function toActivityResolution(name: string, resolution: Resolution): coresdk.activity_result.IActivityResolution {
   if (resolution.kind === 'completed') return { completed: { result: resolution.result } };
   const { kind, cause } = resolution;
   const failure = {
@@ -205,4 +205,4 @@ export const updateJob = ({ id, name, args }: Accepted): Job => ({
   },
 });
 
-export const payloadOf = (value: unknown): Payload => defaultPayloadConverter.toPayload(value);
+export const encodePayload = (value: unknown): Payload => defaultPayloadConverter.toPayload(value);

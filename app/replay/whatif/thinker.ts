@@ -67,6 +67,6 @@ export function leadsTheSameWay(a: ReasonerResult, b: ReasonerResult): boolean {
   return canonical(a.nextStep.calls) === canonical(b.nextStep.calls);
 }
 
-export const wordsOf = ({ nextStep }: ReasonerResult): string => describe(stepKey(nextStep));
+export const describeNextStep = ({ nextStep }: ReasonerResult): string => describe(stepKey(nextStep));
 
 const describe = ({ kind, target }: StepKey): string => `${kind} ${target}`;

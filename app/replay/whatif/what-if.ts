@@ -5,7 +5,7 @@ import type { EvidenceStore } from '../../../src/evidence/store.js';
 import { type AnswersDeps, createAnswers } from './answers.js';
 import type { Answers } from './asked.js';
 import { type Played, type PlayOptions, play } from './play.js';
-import { type Recording, serviceOf } from './recording.js';
+import { type Recording, getServiceType } from './recording.js';
 import { replaceEvidence } from './replaced.js';
 import type { Sandboxes } from './sandbox.js';
 import { createThinker, type ThinkerOptions } from './thinker.js';
@@ -49,7 +49,7 @@ export async function whatIf(options: WhatIfOptions): Promise<WhatIf> {
   const thinker = createThinker({ ...options.thinking, evidence, run: options.run });
   const { id: ticket } = recording.input.filing;
   const { times } = recording.input;
-  const service = serviceOf(recording.input);
+  const service = getServiceType(recording.input);
   const replaced = await replaceEvidence({ ...options, facts: recording.facts, ticket, times, service });
   const answers = createAnswers({
     ...options,

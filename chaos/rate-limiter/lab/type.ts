@@ -6,7 +6,7 @@ import { redisProgram } from '../../../lab/redis/program.js';
 import type { LabType } from '../../lab-type.js';
 import { DECOYS } from '../decoys.js';
 import { FAULTS } from '../faults.js';
-import { snapshotOf } from '../snapshot.js';
+import { takeLimiterSnapshot } from '../snapshot.js';
 import { SYMPTOMS } from '../symptoms.js';
 import { listenToClients } from './clients.js';
 
@@ -44,7 +44,7 @@ export const LIMITER_LAB: LabType = {
     const nodes = ofRole(planLimiter({ dir: '', basePort: 0 }), targets as LimiterRole);
     return nodes.filter(({ isSpare }) => !isSpare).map(({ name }) => name);
   },
-  snapshot: (dir) => snapshotOf(connectLimiter(dir)),
+  snapshot: (dir) => takeLimiterSnapshot(connectLimiter(dir)),
   clients: (dir, demand) => listenToClients(connectLimiter(dir), demand),
   isAtRest: async () => true,
 };

@@ -5,7 +5,7 @@ import { regionKey } from '../../../lab/store/layout.js';
 import { createLocalHost } from '../../../src/host/local.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
 import { observeLabHost } from '../../../subjects/shared/processes/look-at-lab.js';
-import { endpointsOf, nodeAt, type TikvInventory } from '../../../subjects/tikv/inventory.js';
+import { buildEndpointMap, nodeAt, type TikvInventory } from '../../../subjects/tikv/inventory.js';
 import { createTikvObserver } from '../../../subjects/tikv/observe/eyes.js';
 import { startServiceProbe } from '../../../subjects/tikv/observe/probe.js';
 import type { TikvState } from '../../../subjects/tikv/picture.js';
@@ -53,7 +53,7 @@ export function openLab(
       },
     },
     hosts: new Map([[host, local]]),
-    endpoints: () => endpointsOf(inventory),
+    endpoints: () => buildEndpointMap(inventory),
     nodeAt: (address) => nodeAt(inventory, address),
   };
 }

@@ -9,7 +9,7 @@ import type { LabType } from '../../lab-type.js';
 import { DECOYS } from '../decoys.js';
 import { FAULTS } from '../faults.js';
 import { orderPd, readPd } from '../pd-api.js';
-import { snapshotOf } from '../snapshot.js';
+import { takeTikvSnapshot } from '../snapshot.js';
 import { SYMPTOMS } from '../symptoms.js';
 import { type Registers, useRegisters } from './registers.js';
 
@@ -40,8 +40,8 @@ export const TIKV_LAB: LabType = {
     const nodes = planNodes({ dir: '', basePort: 0, shape: { ...DEFAULT_SHAPE, ...shape } });
     return nodes.filter((node) => node.role === role).map(({ name }) => name);
   },
-  snapshot: (dir) => snapshotOf(connectAnyLab(dir)),
-  clients: async (dir, demand) => useRegisters(registersOf(connectAnyLab(dir).topology()), demand),
+  snapshot: (dir) => takeTikvSnapshot(connectAnyLab(dir)),
+  clients: async (dir, demand) => useRegisters(createRegisters(connectAnyLab(dir).topology()), demand),
   adopt: (dir, settings) => adoptSettings(connectAnyLab(dir).topology(), settings),
   isAtRest: async (dir) => (await readPd<readonly string[]>(connectAnyLab(dir).topology(), '/operators')).length === 0,
   machines: async () => (await import('./machines.js')).TIKV_MACHINES,
@@ -67,7 +67,7 @@ const shapeOptions = (shape: LabShape): string[] =>
   ]);
 
 /** Creates registers on the simulator's stores. Real stores do not support this client. */
-function registersOf({ pd }: LabTopology): Registers {
+function createRegisters({ pd }: LabTopology): Registers {
   const client = createStoreClient({ pd: pd.map(({ clientUrl }) => clientUrl), attemptMs: 500, giveUpMs: 3_000 });
   return {
     keys: (name) => Array.from({ length: DEFAULT_SHAPE.regions }, (_, region) => regionKey(region, `-trial-${name}`)),

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { costOfAll } from '../../../bench/process-cost.js';
-import { faultOf } from '../../../chaos/faults.js';
+import { getInjectedFault } from '../../../chaos/faults.js';
 import { openChaosJournal } from '../../../chaos/journal.js';
 import { injectFault } from '../../../chaos/run.js';
 import { until } from '../../../tests/support/until.js';
@@ -86,11 +86,11 @@ describe('the whole lab', () => {
       journal: openChaosJournal(journalDir),
     });
     expect(confirmation.confirmed).toBe(true);
-    expect(await (await faultOf(injection)).truth(injection)).toBe('present');
+    expect(await (await getInjectedFault(injection)).truth(injection)).toBe('present');
     await writeAll('two');
     await lab.start(injection.target);
     await healthy(30_000, 'anywhere');
-    expect(await (await faultOf(injection)).truth(injection)).toBe('gone');
+    expect(await (await getInjectedFault(injection)).truth(injection)).toBe('gone');
     expect(await readAll()).toEqual(regions.map(() => 'two'));
   }, 60_000);
 

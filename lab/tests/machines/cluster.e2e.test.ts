@@ -3,11 +3,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { faultOf } from '../../../chaos/faults.js';
+import { getInjectedFault } from '../../../chaos/faults.js';
 import { openChaosJournal } from '../../../chaos/journal.js';
 import { healInjection, injectFault } from '../../../chaos/run.js';
 import { addressIn } from '../../../chaos/tikv/connects.js';
-import { snapshotOf } from '../../../chaos/tikv/snapshot.js';
+import { takeTikvSnapshot } from '../../../chaos/tikv/snapshot.js';
 import { createLocalHost } from '../../../src/host/local.js';
 import { createSshHost } from '../../../src/host/ssh.js';
 import { observeHostStates } from '../../../subjects/shared/host-diagnostics/look.js';
@@ -100,15 +100,15 @@ describeMachines('a cluster on machines', () => {
     'has %s between the right hosts, and nothing of it after its healing',
     async (fault) => {
       expect(await lab.waitHealthy({ deadlineMs: 90_000, leaders: 'anywhere' })).toMatchObject({ healthy: true });
-      const before = await snapshotOf(lab);
+      const before = await takeTikvSnapshot(lab);
       const target = { pick: 'seeded', seed: 7 } as const;
       const { injection } = await injectFault({ fault, labDir: dir, target, journal });
-      expect(await (await faultOf(injection)).truth(injection)).toBe('present');
+      expect(await (await getInjectedFault(injection)).truth(injection)).toBe('present');
       expect(await healInjection({ injection, journal })).toMatchObject({ outcome: 'healed' });
-      const { truth } = await faultOf(injection);
+      const { truth } = await getInjectedFault(injection);
       // A process that was started takes a moment to answer.
       await until('its end', async () => (await truth(injection)) === 'gone' || undefined, { deadlineMs: 30_000 });
-      const now = () => snapshotOf(lab).catch((error: Error) => error.message);
+      const now = () => takeTikvSnapshot(lab).catch((error: Error) => error.message);
       await until('everything to be as before', async () => ((await now()) === before ? true : undefined), {
         deadlineMs: 60_000,
       });

@@ -20,7 +20,7 @@ export type Course =
 const BY_CHANCE = 0.05;
 
 /** Classifies the results of one test, which must be ordered oldest first. */
-export function courseOf(told: readonly ResultWithRun[]): Course {
+export function classifyTestHistory(told: readonly ResultWithRun[]): Course {
   const lastGood = told.findLastIndex(({ outcome }) => outcome !== 'failed');
   const before = told.slice(0, lastGood + 1);
   const failed = told.slice(lastGood + 1);

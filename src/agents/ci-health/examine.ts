@@ -1,14 +1,14 @@
 import type { AgentReport } from '../../domain/agents/agent-report.js';
 import { counted } from '../../domain/render/story.js';
-import { jsonOf } from '../../domain/text/json.js';
+import { parseJsonOrUndefined } from '../../domain/text/json.js';
 import type { Material } from '../material.js';
 import { type Commit, readCommits } from './commits.js';
-import { courseOf, type ResultWithRun } from './course.js';
-import { historiesOf } from './history.js';
+import { classifyTestHistory, type ResultWithRun } from './course.js';
+import { buildTestHistories } from './history.js';
 import { readJunit } from './junit.js';
 import { readLog } from './log.js';
 import type { Run } from './run.js';
-import { findingOf, type Group, stepFor } from './tell.js';
+import { buildGroupFinding, type Group, stepFor } from './tell.js';
 import { readWorkflowRuns } from './workflow-runs.js';
 
 type Kind = Group['course']['kind'];
@@ -16,15 +16,15 @@ type Kind = Group['course']['kind'];
 /** Analyses many test runs and reports which tests are broken or flaky, and since which commit. */
 export function examineRuns(material: readonly Material[]): AgentReport {
   const read = readAll(material);
-  const histories = historiesOf(read.runs, read.commits);
+  const histories = buildTestHistories(read.runs, read.commits);
   const groups = grouped(histories).sort((a, b) => rank(a) - rank(b) || b.tests.length - a.tests.length);
-  const findings = groups.map((group) => findingOf(group, read.commits));
+  const findings = groups.map((group) => buildGroupFinding(group, read.commits));
   const worst = groups[0]?.course.kind;
   const verdict = read.runs.length === 0 || worst === 'once' ? 'cannot tell' : (worst ?? 'healthy');
   return {
     ...{ verdict, findings, gaps: read.gaps },
     needs: verdict === 'healthy' ? 'nobody' : 'person',
-    summary: `${verdict}: ${summaryOf(groups) || describeNoFailures(histories.size, read.runs.length)}`,
+    summary: `${verdict}: ${buildSummary(groups) || describeNoFailures(histories.size, read.runs.length)}`,
     plan: groups.map((group) => stepFor(group, read.commits)),
   };
 }
@@ -57,7 +57,7 @@ function readOne(one: Material): Read {
   }
   const commits = readCommits(one.text);
   if (commits) return { ...none, commits };
-  const runs = readWorkflowRuns(jsonOf(one.text), one.name);
+  const runs = readWorkflowRuns(parseJsonOrUndefined(one.text), one.name);
   if (runs) return { ...none, runs };
   const log = readLog(one);
   return log
@@ -72,7 +72,7 @@ const rank = ({ course }: Group): number => RANKS.indexOf(course.kind);
 function grouped(histories: ReadonlyMap<string, readonly ResultWithRun[]>): Group[] {
   const groups = new Map<string, Group>();
   for (const [test, told] of histories) {
-    const course = courseOf(told);
+    const course = classifyTestHistory(told);
     if (course.kind === 'passing') continue;
     const [first] = course.failed;
     const key = `${course.kind} ${first?.run.name} ${first?.says.replaceAll(/\d+/g, '#') || test}`;
@@ -81,7 +81,7 @@ function grouped(histories: ReadonlyMap<string, readonly ResultWithRun[]>): Grou
   return [...groups.values()];
 }
 
-function summaryOf(groups: readonly Group[]): string {
+function buildSummary(groups: readonly Group[]): string {
   const count = (kind: Kind) =>
     groups.filter(({ course }) => course.kind === kind).reduce((sum, { tests }) => sum + tests.length, 0);
   const [broken, once, flaky] = [count('broken'), count('once'), count('flaky')];

@@ -9,7 +9,7 @@ import type { Run } from './run.js';
  * Returns each test's results across all runs, oldest first. If the runs span several branches, each branch gets its
  * own history.
  */
-export function historiesOf(runs: readonly Run[], commits: readonly Commit[]): ReadonlyMap<string, readonly ResultWithRun[]> {
+export function buildTestHistories(runs: readonly Run[], commits: readonly Commit[]): ReadonlyMap<string, readonly ResultWithRun[]> {
   const branches = new Set(runs.map(({ branch }) => branch));
   const histories = new Map<string, ResultWithRun[]>();
   for (const run of withSilentPasses(inOrder(runs, commits)))

@@ -1,7 +1,7 @@
 import sax from 'sax';
 import { oneLine } from '../../domain/text/plain-text.js';
 import type { Material } from '../material.js';
-import { timeOf } from '../series/dates.js';
+import { parseTimestamp } from '../series/dates.js';
 import { hashIn, type Result, type Run, record } from './run.js';
 
 /** A parsed JUnit report. `isCut` is true if the file is truncated. */
@@ -49,10 +49,10 @@ export function readJunit({ name, text }: Material): ReadJunit | null {
   const report = new Report();
   const parser = sax.parser(false, { lowercase: true });
   parser.onopentag = ({ name: tag, attributes }) =>
-    report.open(localOf(tag), lowered(attributes as Record<string, string>));
+    report.open(stripNamespace(tag), lowered(attributes as Record<string, string>));
   parser.ontext = (words) => report.say(words);
   parser.oncdata = (words) => report.say(words);
-  parser.onclosetag = (tag) => report.close(localOf(tag));
+  parser.onclosetag = (tag) => report.close(stripNamespace(tag));
   // Skip malformed XML.
   parser.onerror = () => parser.resume();
   // Builds may concatenate several reports in one file. The wrapper element makes them a single document.
@@ -114,11 +114,11 @@ class Report {
   private openSuite({ name = '', timestamp }: Attributes): void {
     this.suites.push(name);
     // Many tools omit the time zone. The timestamps all come from one machine, so their order is still correct.
-    if (timestamp) this.times.push(timeOf(timestamp));
+    if (timestamp) this.times.push(parseTimestamp(timestamp));
   }
 
   private openCase(given: Attributes): void {
-    this.current = caseOf(given, this.suites);
+    this.current = buildTestCase(given, this.suites);
     this.cases += 1;
   }
 
@@ -142,7 +142,7 @@ interface Case {
 }
 
 /** Builds a test case with its full name. Some tools repeat the class in the name, and others omit it. */
-function caseOf({ classname, class: named, name = '', status, result }: Attributes, suites: readonly string[]): Case {
+function buildTestCase({ classname, class: named, name = '', status, result }: Attributes, suites: readonly string[]): Case {
   const within = classname || named || suites.findLast((suite) => suite !== '') || '';
   const test = within === '' || name.startsWith(within) ? name : `${within}.${name}`;
   const state = STATES[plain(status ?? '')] ?? STATES[plain(result ?? '')] ?? 'passed';
@@ -158,9 +158,9 @@ function ended(open: Case, outcome: Case['outcome'], says: string): Case {
 type Attributes = Readonly<Record<string, string | undefined>>;
 
 const lowered = (given: Record<string, string>): Attributes =>
-  Object.fromEntries(Object.entries(given).map(([key, value]) => [localOf(key.toLowerCase()), value]));
+  Object.fromEntries(Object.entries(given).map(([key, value]) => [stripNamespace(key.toLowerCase()), value]));
 
-const localOf = (name: string): string => name.slice(name.lastIndexOf(':') + 1);
+const stripNamespace = (name: string): string => name.slice(name.lastIndexOf(':') + 1);
 
 const plain = (name: string): string => name.toLowerCase().replaceAll(/[^a-z]/g, '');
 

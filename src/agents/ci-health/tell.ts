@@ -12,7 +12,7 @@ export interface Group {
 const MAX_NAMES = 4;
 
 /** Builds the finding for a group, including its evidence. */
-export function findingOf({ tests, course }: Group, commits: readonly Commit[]): Finding {
+export function buildGroupFinding({ tests, course }: Group, commits: readonly Commit[]): Finding {
   const [first] = course.failed;
   const about = tests.length === 1 ? (tests[0] ?? '') : `${counted(tests.length, 'test')} that fail alike`;
   const names = tests.length === 1 ? [] : few(tests, MAX_NAMES);

@@ -87,7 +87,7 @@ export function readWorkflowRuns(json: unknown, file: string): readonly Run[] | 
       commit: run.head_sha.toLowerCase(),
       by: run.head_commit?.author?.name ?? null,
       branch: run.head_branch ?? null,
-      results: new Map(outcome ? [[test, resultOf(outcome, run.run_attempt, run.conclusion ?? '')]] : []),
+      results: new Map(outcome ? [[test, toTestResult(outcome, run.run_attempt, run.conclusion ?? '')]] : []),
     };
   });
 }
@@ -96,7 +96,7 @@ export function readWorkflowRuns(json: unknown, file: string): readonly Run[] | 
  * Converts a conclusion to a result. Passing runs are not rerun, so a pass on a later attempt implies an earlier
  * failure on the same commit.
  */
-function resultOf(outcome: Result['outcome'], attempt: number, conclusion: string): Result {
+function toTestResult(outcome: Result['outcome'], attempt: number, conclusion: string): Result {
   if (outcome === 'passed' && attempt > 1) return { outcome: 'flaky', says: `it passed at attempt ${attempt}` };
   return { outcome, says: outcome === 'passed' ? '' : `it ended as ${conclusion}` };
 }

@@ -32,17 +32,17 @@ export function byDay({ name, points, kind }: Series): Costs {
 /** Sums all cost series over their combined date range. */
 export function together(all: readonly Costs[]): Costs {
   const from = Math.min(...all.map((one) => one.from));
-  const to = Math.max(...all.map(endOf));
+  const to = Math.max(...all.map(getEndTime));
   const days = Array.from({ length: Math.round((to - from) / DAY_MS) }, (_, at) =>
     all.reduce((sum, one) => sum + (one.days[at - Math.round((one.from - from) / DAY_MS)] ?? 0), 0),
   );
   return { name: 'all', from, days };
 }
 
-const endOf = ({ from, days }: Costs): number => from + days.length * DAY_MS;
+const getEndTime = ({ from, days }: Costs): number => from + days.length * DAY_MS;
 
 /** Returns the date of a day index, such as `2026-12-24`. */
-export const dayOf = ({ from }: Costs, index: number): string =>
+export const formatDay = ({ from }: Costs, index: number): string =>
   new Date(from + index * DAY_MS).toISOString().slice(0, 10);
 
 /** Returns the day of the week, where 0 is Sunday. */

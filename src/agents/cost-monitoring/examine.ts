@@ -1,13 +1,13 @@
 import type { AgentReport, Finding } from '../../domain/agents/agent-report.js';
 import { counted } from '../../domain/render/story.js';
-import { jsonOf } from '../../domain/text/json.js';
+import { parseJsonOrUndefined } from '../../domain/text/json.js';
 import type { Material } from '../material.js';
 import { readPrometheus } from '../series/prometheus.js';
 import { mean, type Series } from '../series/series.js';
 import { readTable } from '../series/table.js';
 import { readMonth, readOwnSpending } from './budget.js';
 import { type Change, riseIn } from './change.js';
-import { byDay, type Costs, dayOf, together } from './days.js';
+import { byDay, type Costs, formatDay, together } from './days.js';
 
 /** Analyses daily costs and reports what has risen, the forecast for the month, and whether that fits the budget. */
 export function examineCosts(material: readonly Material[]): AgentReport {
@@ -18,8 +18,8 @@ export function examineCosts(material: readonly Material[]): AgentReport {
   const rises = costs
     .flatMap((one) => ({ one, change: riseIn(one) }))
     .flatMap(({ one, change }) => (change && isSignificant(change, all) ? [{ costs: one, change }] : []))
-    .sort((a, b) => extraOf(b.change) - extraOf(a.change));
-  const forecast = forecastOf(all);
+    .sort((a, b) => getExtraCost(b.change) - getExtraCost(a.change));
+  const forecast = forecastMonth(all);
   const isOver = budget !== null && forecast.total > budget;
   const verdict = isOver ? 'over budget' : rises.length > 0 ? 'risen' : 'as usual';
   const words = [
@@ -33,7 +33,7 @@ export function examineCosts(material: readonly Material[]): AgentReport {
       needs: verdict === 'as usual' ? 'nobody' : 'person',
       summary: `${verdict}: ${words.join('; ')}`,
     },
-    findings: [...(isOver ? [overBudget(forecast, budget)] : []), ...rises.map(findingOf)],
+    findings: [...(isOver ? [overBudget(forecast, budget)] : []), ...rises.map(buildFinding)],
     plan: [
       ...rises.map(stepFor),
       ...(isOver
@@ -62,7 +62,7 @@ function readAll(material: readonly Material[]): Read {
 }
 
 function readOne({ name, text }: Material): Read {
-  const json = jsonOf(text);
+  const json = parseJsonOrUndefined(text);
   const own = readOwnSpending(json);
   if (own) return { series: [own.series], month: own.month, gaps: [] };
   const month = readMonth(text);
@@ -83,9 +83,9 @@ function tooLittle(costs: readonly Costs[], gaps: readonly string[]): AgentRepor
 }
 
 /** Checks whether a rise is significant, meaning that it exceeds 1% of the average total daily cost. */
-const isSignificant = (change: Change, all: Costs): boolean => extraOf(change) > 0.01 * mean(all.days.slice(-28));
+const isSignificant = (change: Change, all: Costs): boolean => getExtraCost(change) > 0.01 * mean(all.days.slice(-28));
 
-const extraOf = ({ usual, now }: Change): number => now - usual;
+const getExtraCost = ({ usual, now }: Change): number => now - usual;
 
 interface Forecast {
   /** The month, such as `2026-12`. */
@@ -97,14 +97,14 @@ interface Forecast {
   readonly reached: (budget: number) => string;
 }
 
-function forecastOf(all: Costs): Forecast {
+function forecastMonth(all: Costs): Forecast {
   const last = all.days.length - 1;
-  const month = dayOf(all, last).slice(0, 7);
-  const spent = all.days.reduce((sum, value, at) => (dayOf(all, at).startsWith(month) ? sum + value : sum), 0);
+  const month = formatDay(all, last).slice(0, 7);
+  const spent = all.days.reduce((sum, value, at) => (formatDay(all, at).startsWith(month) ? sum + value : sum), 0);
   const daily = mean(all.days.slice(-7));
   const [year = 0, number = 0] = month.split('-').map(Number);
-  const left = new Date(Date.UTC(year, number, 0)).getUTCDate() - Number(dayOf(all, last).slice(8));
-  const reached = (budget: number) => dayOf(all, last + Math.max(0, Math.ceil((budget - spent) / daily)));
+  const left = new Date(Date.UTC(year, number, 0)).getUTCDate() - Number(formatDay(all, last).slice(8));
+  const reached = (budget: number) => formatDay(all, last + Math.max(0, Math.ceil((budget - spent) / daily)));
   return { month, spent, total: spent + daily * left, reached };
 }
 
@@ -134,22 +134,22 @@ interface Rise {
 
 const isGoingOn = ({ costs, change }: Rise): boolean => change.to >= costs.days.length - 2;
 
-const findingOf = (rise: Rise): Finding => {
+const buildFinding = (rise: Rise): Finding => {
   const { costs, change } = rise;
-  const [from, to] = [dayOf(costs, change.from), dayOf(costs, change.to)];
+  const [from, to] = [formatDay(costs, change.from), formatDay(costs, change.to)];
   const when = isGoingOn(rise) ? `since ${from}` : from === to ? `on ${from}` : `from ${from} to ${to}`;
   return {
     ...{ kind: 'risen', about: costs.name },
     because: [
       `${money(change.now)} a day ${when}, usually ${money(change.usual)}`,
-      `${money(extraOf(change) * 30)} more in a month, if it lasts`,
+      `${money(getExtraCost(change) * 30)} more in a month, if it lasts`,
     ],
   };
 };
 
 function stepFor(rise: Rise): string {
   const { costs, change } = rise;
-  const day = dayOf(costs, change.from);
+  const day = formatDay(costs, change.from);
   return isGoingOn(rise)
     ? `find what ${costs.name} has run since ${day}`
     : `ask what ${costs.name} ran on ${day}; it is over`;

@@ -32,7 +32,7 @@ export type Advice =
   | { readonly kind: 'none' };
 
 /** Normalises the severity names used by npm, GitHub and CVSS. */
-export function severityOf(word: string | null | undefined): Severity {
+export function parseSeverity(word: string | null | undefined): Severity {
   const plain = (word ?? '').toLowerCase();
   if (plain === 'medium') return 'moderate';
   if (plain === 'info' || plain === 'none') return 'low';

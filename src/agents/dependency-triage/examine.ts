@@ -3,7 +3,7 @@ import { type AgentReport, type Finding, few } from '../../domain/agents/agent-r
 import { counted } from '../../domain/render/story.js';
 import { jsonWithin, type Material, whyNoJson } from '../material.js';
 import { type Advisory, SEVERITIES, type Severity } from './advisory.js';
-import { chainTo, type Lock, readLock, usersOf } from './lock.js';
+import { chainTo, type Lock, readLock, listDependents } from './lock.js';
 import { type Ill, type PackageFix, choosePackageFix } from './mend.js';
 import { readNpmAudit } from './npm-audit.js';
 import { readOsv } from './osv.js';
@@ -19,14 +19,14 @@ interface Case extends Ill {
 /** Analyses vulnerability reports and determines which packages matter, how to fix them, and in which order. */
 export function examineDependencies(material: readonly Material[]): AgentReport {
   const read = readAll(material);
-  const cases = illOf(read.advisories, read.lock)
-    .map((ill) => caseOf(ill, read.lock))
+  const cases = groupByPackage(read.advisories, read.lock)
+    .map((ill) => triagePackage(ill, read.lock))
     .sort(byUrgency);
-  const verdict = verdictOf(read, cases);
+  const verdict = decideVerdict(read, cases);
   return {
-    ...{ verdict, gaps: read.gaps, findings: cases.map(findingOf), plan: planOf(cases) },
+    ...{ verdict, gaps: read.gaps, findings: cases.map(buildFinding), plan: buildPlan(cases) },
     needs: verdict === 'clean' ? 'nobody' : 'person',
-    summary: `${verdict}: ${summaryOf(read, cases)}`,
+    summary: `${verdict}: ${buildSummary(read, cases)}`,
   };
 }
 
@@ -55,10 +55,10 @@ function readAll(material: readonly Material[]): Read {
 const UNKNOWN = 'neither a report of `npm audit --json` or OSV nor a package-lock.json';
 
 /** Groups advisories by package and installed version, merging duplicate reports of one vulnerability. */
-function illOf(advisories: readonly Advisory[], lock: Lock | null): Ill[] {
+function groupByPackage(advisories: readonly Advisory[], lock: Lock | null): Ill[] {
   const ills = new Map<string, Ill>();
   for (const advisory of advisories)
-    for (const version of versionsOf(advisory, lock)) {
+    for (const version of listAffectedVersions(advisory, lock)) {
       const { package: name, ecosystem } = advisory;
       const key = JSON.stringify([ecosystem, name, version]);
       const known = ills.get(key)?.advisories ?? [];
@@ -79,7 +79,7 @@ const both = (a: Advisory, b: Advisory): Advisory => ({
 /**
  * Returns the affected installed versions. The lock file is authoritative, and the report is used only as a fallback.
  */
-function versionsOf(
+function listAffectedVersions(
   { package: name, ecosystem, versions, vulnerable }: Advisory,
   lock: Lock | null,
 ): (string | null)[] {
@@ -89,7 +89,7 @@ function versionsOf(
   return [...new Set(installed.filter(ill))];
 }
 
-function caseOf(ill: Ill, lock: Lock | null): Case {
+function triagePackage(ill: Ill, lock: Lock | null): Case {
   const places = lock?.packages.filter(({ name, version }) => name === ill.name && version === ill.version) ?? [];
   const used = places.find(({ isDev }) => !isDev) ?? places[0];
   const told = ill.advisories.find(({ isDev }) => isDev !== null)?.isDev;
@@ -99,7 +99,7 @@ function caseOf(ill: Ill, lock: Lock | null): Case {
   const reach = isDev === undefined || isDev === null ? 'unknown' : isDev ? 'development' : 'production';
   const isOwn = places.some(({ path }) => path === `node_modules/${ill.name}`);
   const held = lock && {
-    users: places.flatMap((place) => usersOf(lock, place)),
+    users: places.flatMap((place) => listDependents(lock, place)),
     own: (isOwn && lock.root?.[ill.name]) || null,
   };
   return { ...ill, reach, chain, mend: choosePackageFix(ill, { chain, lock: held }) };
@@ -114,18 +114,18 @@ const REACHES: readonly Case['reach'][] = ['production', 'unknown', 'development
 const byUrgency = (a: Case, b: Case): number =>
   REACHES.indexOf(a.reach) - REACHES.indexOf(b.reach) ||
   SEVERITIES.indexOf(severityOfCase(a)) - SEVERITIES.indexOf(severityOfCase(b)) ||
-  costOf(a) - costOf(b) ||
+  getFixCost(a) - getFixCost(b) ||
   a.name.localeCompare(b.name);
 
-const costOf = ({ mend }: Case): number => (mend.kind === 'none' ? 2 : Number(mend.isBreaking));
+const getFixCost = ({ mend }: Case): number => (mend.kind === 'none' ? 2 : Number(mend.isBreaking));
 
-function verdictOf({ reports }: Read, cases: readonly Case[]): string {
+function decideVerdict({ reports }: Read, cases: readonly Case[]): string {
   if (reports === 0) return 'cannot tell';
   if (cases.length === 0) return 'clean';
   return cases.every(({ reach }) => reach === 'development') ? 'only in development' : 'vulnerable';
 }
 
-function summaryOf({ reports, advisories, lock }: Read, cases: readonly Case[]): string {
+function buildSummary({ reports, advisories, lock }: Read, cases: readonly Case[]): string {
   if (reports === 0)
     return lock
       ? 'a lock file alone names no vulnerability: add `npm audit --json` or records of OSV'
@@ -133,7 +133,7 @@ function summaryOf({ reports, advisories, lock }: Read, cases: readonly Case[]):
   if (cases.length === 0)
     return advisories.length === 0 ? 'no vulnerability is known' : 'what the reports name is not installed';
   const count = (reach: Case['reach']) => cases.filter((one) => one.reach === reach).length;
-  const simple = cases.filter((one) => costOf(one) === 0).length;
+  const simple = cases.filter((one) => getFixCost(one) === 0).length;
   return [
     ...(count('production') > 0 ? [`${counted(count('production'), 'package')} in production`] : []),
     ...(count('unknown') > 0 ? [`${counted(count('unknown'), 'package')}, in production or not`] : []),
@@ -144,7 +144,7 @@ function summaryOf({ reports, advisories, lock }: Read, cases: readonly Case[]):
 
 const MAX_LISTED = 4;
 
-function findingOf(one: Case): Finding {
+function buildFinding(one: Case): Finding {
   const { name, version, advisories, reach, chain, mend } = one;
   const where = reach === 'unknown' ? 'nothing tells whether production needs it' : `needed in ${reach}`;
   const mended =
@@ -164,10 +164,10 @@ function findingOf(one: Case): Finding {
 }
 
 /** Builds one step per command, in the order of the cases that it fixes. */
-function planOf(cases: readonly Case[]): string[] {
+function buildPlan(cases: readonly Case[]): string[] {
   const steps = new Map<string, string[]>();
   for (const { name, mend } of cases) {
-    const step = mend.kind === 'none' ? `decide on ${name}: ${mend.why}` : stepOf(mend);
+    const step = mend.kind === 'none' ? `decide on ${name}: ${mend.why}` : formatFixStep(mend);
     steps.set(step, [...(steps.get(step) ?? []), name]);
   }
   return [...steps].map(([step, names]) =>
@@ -175,5 +175,5 @@ function planOf(cases: readonly Case[]): string[] {
   );
 }
 
-const stepOf = ({ step, isBreaking }: Extract<PackageFix, { kind: 'update' }>): string =>
+const formatFixStep = ({ step, isBreaking }: Extract<PackageFix, { kind: 'update' }>): string =>
   `${step}${isBreaking ? ', and test: it may break what uses it' : ''}`;

@@ -121,7 +121,7 @@ export function chainTo({ packages, root }: Lock, wanted: Installed): readonly I
 }
 
 /** Returns the packages whose dependency on this name resolves to `wanted`. */
-export function usersOf({ packages }: Lock, wanted: Installed): readonly Installed[] {
+export function listDependents({ packages }: Lock, wanted: Installed): readonly Installed[] {
   const byPath = new Map(packages.map((one) => [one.path, one]));
   return packages.filter(
     ({ needs, path }) => Object.hasOwn(needs, wanted.name) && neededBy(byPath, path, wanted.name) === wanted,

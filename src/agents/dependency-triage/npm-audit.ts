@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { oneLine } from '../../domain/text/plain-text.js';
-import { type Advice, type Advisory, nameIn, severityOf } from './advisory.js';
+import { type Advice, type Advisory, nameIn, parseSeverity } from './advisory.js';
 
 const Text = z
   .string()
@@ -93,7 +93,7 @@ function ofNewer({ via, fixAvailable }: z.infer<typeof Report2>['vulnerabilities
       ...{
         id: nameIn(one.url) ?? `${one.source ?? one.url}`,
         title: oneLine(one.title, 160),
-        severity: severityOf(one.severity),
+        severity: parseSeverity(one.severity),
       },
       ...{
         package: one.name,
@@ -104,12 +104,12 @@ function ofNewer({ via, fixAvailable }: z.infer<typeof Report2>['vulnerabilities
         isDev: null,
         chain: null,
       },
-      advice: adviceOf(fixAvailable),
+      advice: parseV2Fix(fixAvailable),
     };
   });
 }
 
-function adviceOf(fix: z.infer<typeof Report2>['vulnerabilities'][string]['fixAvailable']): Advice {
+function parseV2Fix(fix: z.infer<typeof Report2>['vulnerabilities'][string]['fixAvailable']): Advice {
   if (typeof fix === 'boolean') return { kind: fix ? 'update' : 'none' };
   return { kind: 'install', what: `${fix.name}@${fix.version}`, isBreaking: fix.isSemVerMajor };
 }
@@ -120,9 +120,9 @@ function ofOlder(one: Older['advisories'][string], actions: Older['actions']): A
   const action = actions.find(({ resolves }) => resolves.some(({ id }) => `${id}` === `${one.id}`));
   const path = one.findings[0]?.paths[0]?.split('>');
   return {
-    ...{ id: nameIn(one.url) ?? `${one.id}`, title: oneLine(one.title, 160), severity: severityOf(one.severity) },
+    ...{ id: nameIn(one.url) ?? `${one.id}`, title: oneLine(one.title, 160), severity: parseSeverity(one.severity) },
     ...{ package: one.module_name, ecosystem: 'npm', versions: one.findings.map(({ version }) => version) },
-    ...{ vulnerable: one.vulnerable_versions, fixed: startsOf(one.patched_versions) },
+    ...{ vulnerable: one.vulnerable_versions, fixed: listLowerBounds(one.patched_versions) },
     isDev: action?.resolves.every(({ id, dev }) => `${id}` !== `${one.id}` || dev) ?? null,
     // pnpm starts each path with the project itself.
     chain: path?.filter((part) => part !== '.') ?? null,
@@ -139,7 +139,7 @@ function olderAdvice({ action, module, target, isMajor }: Older['actions'][numbe
  * Returns the lower bounds of a range. For example, `>=2.6.9 <3.0.0 || >=3.1.0` gives `2.6.9` and `3.1.0`. `<0.0.0`
  * means that there is no fix.
  */
-const startsOf = (range: string): string[] =>
+const listLowerBounds = (range: string): string[] =>
   range
     .split('||')
     .flatMap((part) => /(?:>=|\^|~|=)?\s*v?(\d+\.\d+\.\d+[\w.+-]*)/.exec(part.replace(/<\s*\S+/g, ''))?.[1] ?? []);

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { oneLine } from '../../domain/text/plain-text.js';
-import { type Advisory, nameIn, type Severity, severityOf, severityOfScore } from './advisory.js';
+import { type Advisory, nameIn, type Severity, parseSeverity, severityOfScore } from './advisory.js';
 
 const Event = z.object({
   introduced: z.string().optional(),
@@ -105,15 +105,15 @@ function describe(record: OsvRecord, affected: readonly Affected[], scored: Seve
   return {
     id: nameIn(record.id, ...(record.aliases ?? [])) ?? record.id,
     title: oneLine(title, 160),
-    severity: scored ?? severityOf(record.database_specific?.severity),
-    vulnerable: rangeOf(affected),
+    severity: scored ?? parseSeverity(record.database_specific?.severity),
+    vulnerable: toNpmRange(affected),
     fixed: events.flatMap(({ fixed }) => fixed ?? []),
     ...{ chain: null, advice: null },
   };
 }
 
 /** Converts the affected versions to an npm range, such as `>=1.0.0 <1.2.3 || 2.0.0`. */
-function rangeOf(affected: readonly Affected[]): string | null {
+function toNpmRange(affected: readonly Affected[]): string | null {
   const parts: string[] = [];
   for (const { ranges, versions } of affected) {
     for (const { events } of ranges.filter(({ type }) => type !== 'GIT')) {

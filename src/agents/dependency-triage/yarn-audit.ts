@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { jsonOf } from '../../domain/text/json.js';
+import { parseJsonOrUndefined } from '../../domain/text/json.js';
 
 /** A line of `yarn audit --json` output (yarn 1) that reports a vulnerability. */
 const Line = z.object({
@@ -13,7 +13,7 @@ const Line = z.object({
 /** Converts a yarn audit report to the npm 6 format. Returns `undefined` if the text is not a yarn report. */
 export function readYarnAudit(text: string): unknown {
   const lines = text.split('\n').filter((line) => line.trim() !== '');
-  const told = lines.flatMap((line) => Line.safeParse(jsonOf(line)).data ?? []);
+  const told = lines.flatMap((line) => Line.safeParse(parseJsonOrUndefined(line)).data ?? []);
   const isSummed = lines.some((line) => /^\{"type":"auditSummary"/.test(line));
   if (told.length === 0 && !isSummed) return undefined;
   return { advisories: Object.fromEntries(told.map(({ data: { advisory } }) => [advisory.id, advisory])) };

@@ -4,7 +4,7 @@ import type { Deployed } from '../../domain/agents/deploy-rule.js';
 import type { Objective } from '../../domain/agents/objective.js';
 import { oneLine } from '../../domain/text/plain-text.js';
 import type { Material } from '../material.js';
-import { timeOf } from '../series/dates.js';
+import { parseTimestamp } from '../series/dates.js';
 
 /** A deploy and the objectives that must be met after it. */
 export interface Deploy extends Deployed {
@@ -35,7 +35,7 @@ const Objectives = z.array(
 const Written = z.object({
   at: z
     .string()
-    .transform(timeOf)
+    .transform(parseTimestamp)
     .refine((at) => !Number.isNaN(at), { error: 'must be a time like `2026-12-24T10:00:00Z`' }),
   revision: Name,
   previous: Name.optional(),
@@ -55,7 +55,7 @@ const Status = z.object({
  * Returns the parsed JSON or YAML of a file that may describe a deploy or objectives. Returns `undefined` for any other
  * file.
  */
-export const writtenIn = ({ text }: Pick<Material, 'text'>, json: unknown): unknown => json ?? yamlOf(text);
+export const writtenIn = ({ text }: Pick<Material, 'text'>, json: unknown): unknown => json ?? tryParseYaml(text);
 
 /** Parses a deploy. Returns `null` if the input does not describe one. */
 export function readDeploy(written: unknown): Deploy | null {
@@ -86,7 +86,7 @@ export function whyNoDeploy(written: unknown): string | null {
   return issue ? `\`${issue.path.join('.')}\` ${issue.message}` : null;
 }
 
-function yamlOf(text: string): unknown {
+function tryParseYaml(text: string): unknown {
   if (!/^(?:at|revision|objectives):/m.test(text)) return undefined;
   try {
     return parse(text, { schema: 'failsafe' });

@@ -1,7 +1,7 @@
 import type { AgentReport, Finding } from '../../domain/agents/agent-report.js';
 import type { Objective } from '../../domain/agents/objective.js';
 import { BAD_DEPLOY } from '../../domain/diagnosis/cause.js';
-import { jsonOf } from '../../domain/text/json.js';
+import { parseJsonOrUndefined } from '../../domain/text/json.js';
 import type { Material } from '../material.js';
 import { readPrometheus } from '../series/prometheus.js';
 import type { Series } from '../series/series.js';
@@ -18,12 +18,12 @@ export function examineDeploy(material: readonly Material[]): AgentReport {
     ...series.map((one) => evaluateSeries(one, { ...deploy, objectives: [...deploy.objectives, ...objectives] })),
     ...measured.flatMap((one) => evaluateMeasurement(one, deploy)),
   ];
-  const verdict = verdictOf(deploy, judged);
+  const verdict = decideVerdict(deploy, judged);
   return {
-    ...{ verdict, gaps, summary: `${verdict}: ${summaryOf(deploy, judged)}` },
+    ...{ verdict, gaps, summary: `${verdict}: ${buildSummary(deploy, judged)}` },
     needs: verdict === 'keep' ? 'nobody' : 'person',
-    findings: [...judged].sort((a, b) => ORDER.indexOf(a.says) - ORDER.indexOf(b.says)).map(findingOf),
-    plan: planOf(verdict, deploy),
+    findings: [...judged].sort((a, b) => ORDER.indexOf(a.says) - ORDER.indexOf(b.says)).map(buildFinding),
+    plan: buildPlan(verdict, deploy),
     ...(verdict === 'roll back' && {
       remedy: { step: 0, cause: { class: BAD_DEPLOY, target: short(deploy.revision) } },
     }),
@@ -62,7 +62,7 @@ function readAll(material: readonly Material[]): Read {
 
 function readOne(one: Material): Read {
   const nothing: Read = { deploy: null, objectives: [], series: [], measured: [], gaps: [] };
-  const json = jsonOf(one.text);
+  const json = parseJsonOrUndefined(one.text);
   const written = writtenIn(one, json);
   const deploy = readDeploy(written);
   if (deploy) return { ...nothing, deploy };
@@ -84,12 +84,12 @@ const inconclusiveReport = (why: string, gaps: readonly string[]): AgentReport =
   ...{ verdict: 'cannot tell', needs: 'person', summary: `cannot tell: ${why}`, findings: [], plan: [], gaps },
 });
 
-function verdictOf({ hasFailed }: Deploy, judged: readonly SeriesVerdict[]): 'roll back' | 'keep' | 'cannot tell' {
+function decideVerdict({ hasFailed }: Deploy, judged: readonly SeriesVerdict[]): 'roll back' | 'keep' | 'cannot tell' {
   if (hasFailed || judged.some(({ says }) => says === 'worse')) return 'roll back';
   return judged.length > 0 && judged.every(({ says }) => says === 'well') ? 'keep' : 'cannot tell';
 }
 
-function summaryOf({ revision, hasFailed }: Deploy, judged: readonly SeriesVerdict[]): string {
+function buildSummary({ revision, hasFailed }: Deploy, judged: readonly SeriesVerdict[]): string {
   if (hasFailed) return `the deploy of ${revision} itself failed`;
   if (judged.length === 0) return `nothing was measured around the deploy of ${revision}`;
   const names = (says: SeriesVerdict['says']) => judged.filter((one) => one.says === says).map(({ series }) => series);
@@ -105,13 +105,13 @@ const short = (revision: string): string => (/^[0-9a-f]{12,}$/.test(revision) ? 
 
 const KINDS = { worse: 'worse', unknown: 'unclear', well: 'well' } as const;
 
-const findingOf = ({ series, says, because, seenAt }: SeriesVerdict): Finding => ({
+const buildFinding = ({ series, says, because, seenAt }: SeriesVerdict): Finding => ({
   kind: KINDS[says],
   about: series,
   because: [because, ...(seenAt ? [`see ${seenAt}`] : [])],
 });
 
-function planOf(verdict: ReturnType<typeof verdictOf>, { previous, revision }: Deploy): string[] {
+function buildPlan(verdict: ReturnType<typeof decideVerdict>, { previous, revision }: Deploy): string[] {
   if (verdict === 'keep') return [];
   if (verdict === 'cannot tell') return ['measure for longer, or give objectives, and ask again'];
   return [

@@ -1,7 +1,7 @@
 import type { Objective } from '../../domain/agents/objective.js';
 import type { Series } from '../series/series.js';
 import type { Deploy } from './deploy.js';
-import { type Shift, shiftOf } from './shift.js';
+import { type Shift, computeShift } from './shift.js';
 
 /** The verdict on a deploy, based on one series. */
 export interface SeriesVerdict {
@@ -34,7 +34,7 @@ export function evaluateSeries({ name, points }: Series, { at, objectives }: Dep
   if (before.length < LEAST || after.length < LEAST)
     return say('unknown', `${before.length} values before and ${after.length} after it; ${LEAST} of each are needed`);
   const values = (of: typeof points) => of.map(({ value }) => value);
-  const shift = shiftOf(values(before), values(after));
+  const shift = computeShift(values(before), values(after));
   const objective = objectives.find(({ series }) => name.toLowerCase().includes(series.toLowerCase()));
   if (objective) return say(...byObjective(objective, shift));
   const bad = BAD_UP.test(name) ? 1 : BAD_DOWN.test(name) ? -1 : 0;
@@ -55,7 +55,7 @@ const isClear = ({ before, after, z }: Shift, sure = SURE): boolean =>
  */
 function hadBegun(before: readonly number[], bad: number): boolean {
   const half = Math.floor(before.length / 2);
-  const shift = shiftOf(before.slice(0, half), before.slice(half));
+  const shift = computeShift(before.slice(0, half), before.slice(half));
   // Half as many samples give a smaller z-score, so the threshold is lowered.
   return isClear(shift, SURE / Math.SQRT2) && bad * shift.z > 0;
 }

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { Measured } from '../../domain/agents/objective.js';
-import { jsonOf } from '../../domain/text/json.js';
+import { parseJsonOrUndefined } from '../../domain/text/json.js';
 import type { Material } from '../material.js';
 import { readPrometheus } from '../series/prometheus.js';
 import type { Series } from '../series/series.js';
@@ -49,7 +49,7 @@ export function readMeasured(json: unknown): ReadMeasured | null {
   const { objective, answer = '', failure, seenAt } = data.measured;
   const of = { objective, ...(seenAt && { seenAt }) };
   if (failure !== undefined) return { ...of, series: [], gap: failure };
-  const series = readPrometheus(jsonOf(answer), objective.series) ?? [];
+  const series = readPrometheus(parseJsonOrUndefined(answer), objective.series) ?? [];
   if (series.length === 0) return { ...of, series, gap: 'Prometheus has no data for it' };
   if (series.length <= MAX_SERIES) return { ...of, series };
   return {

@@ -1,7 +1,7 @@
 import { type DeployRule, ruleFor } from '../../domain/agents/deploy-rule.js';
 import type { Yardstick } from '../../domain/agents/objective.js';
 import { instant } from '../../domain/ids.js';
-import { jsonOf } from '../../domain/text/json.js';
+import { parseJsonOrUndefined } from '../../domain/text/json.js';
 import type { Material } from '../material.js';
 import { readDeploy, readObjectives, writtenIn } from './deploy.js';
 
@@ -17,11 +17,11 @@ const MAX_WAIT_MS = 60 * 60_000;
  * @returns `null` if there are no objectives, the deploy reports that it failed, or the input already includes
  *   measurements.
  */
-export function yardstickOf(
+export function getDeployCriteria(
   material: readonly Material[],
   { rules, now }: { readonly rules: readonly DeployRule[]; readonly now: number },
 ): Yardstick | null {
-  const files = material.map((one) => writtenIn(one, jsonOf(one.text)));
+  const files = material.map((one) => writtenIn(one, parseJsonOrUndefined(one.text)));
   const deploy = files.map(readDeploy).find((found) => found !== null);
   const given = files.flatMap((one) => readObjectives(one) ?? []);
   const isMeasured = files.some((one) => readDeploy(one) === null && readObjectives(one) === null);

@@ -6,7 +6,7 @@ import type { Event } from '../../domain/dispatch/event.js';
 import { isOwnAlert, OWN_ALERT_REASON } from '../../domain/dispatch/own-notification.js';
 import { instant } from '../../domain/ids.js';
 import { type Known, withoutSecrets } from '../../domain/text/clean.js';
-import { jsonOf } from '../../domain/text/json.js';
+import { parseJsonOrUndefined } from '../../domain/text/json.js';
 import { oneLine } from '../../domain/text/plain-text.js';
 import type { Seen } from './seen.js';
 
@@ -45,10 +45,10 @@ const MAX_NAME = 100;
  * to the reasoner and appear in tickets, reports and notifications.
  */
 export function readWebhook(body: string, secrets: Known): ReadAlerts {
-  const json = jsonOf(body);
+  const json = parseJsonOrUndefined(body);
   if (json === undefined) return { ok: false, why: 'the body is no JSON' };
   const result = Webhook.safeParse(json);
-  if (result.success) return { ok: true, alerts: result.data.alerts.map((alert) => alertOf(alert, secrets)) };
+  if (result.success) return { ok: true, alerts: result.data.alerts.map((alert) => toAlert(alert, secrets)) };
   const [issue] = result.error.issues;
   return {
     ok: false,
@@ -56,7 +56,7 @@ export function readWebhook(body: string, secrets: Known): ReadAlerts {
   };
 }
 
-function alertOf(alert: z.infer<typeof Webhook>['alerts'][number], secrets: Known): Alert {
+function toAlert(alert: z.infer<typeof Webhook>['alerts'][number], secrets: Known): Alert {
   const { status, labels, startsAt } = alert;
   // Redact before truncating, because a truncated secret would not be recognised.
   const { labels: harmless, annotations } = withoutSecrets(alert, secrets);
@@ -69,7 +69,7 @@ function alertOf(alert: z.infer<typeof Webhook>['alerts'][number], secrets: Know
 }
 
 /** Converts an alert to the event that agent triggers match: its name and all of its labels. */
-export const eventOf = ({ labels, text }: Alert): Event => ({
+export const alertToEvent = ({ labels, text }: Alert): Event => ({
   ...{ from: 'alertmanager', kind: labels.alertname ?? '', fields: labels, title: text },
 });
 
@@ -77,5 +77,5 @@ export const eventOf = ({ labels, text }: Alert): Event => ({
 export function alertSeen(alert: Alert): Seen {
   if (alert.status === 'resolved') return { quiet: `the alert ${alert.labels.alertname} is over` };
   if (isOwnAlert(alert.text)) return { quiet: OWN_ALERT_REASON };
-  return { event: eventOf(alert), about: `alertmanager ${alert.key}` };
+  return { event: alertToEvent(alert), about: `alertmanager ${alert.key}` };
 }

@@ -39,18 +39,18 @@ export function readGithub(json: unknown, kind: string | null): Seen | null {
   const known = kind ?? (['workflow_run', 'deployment_status'] as const).find((key) => payload[key]) ?? null;
   const named = known ?? (payload.alert ? 'dependabot_alert' : null);
   if (named === null) return null;
-  return named === 'ping' ? { quiet: 'GitHub only asks whether somebody listens' } : seenOf(named, payload);
+  return named === 'ping' ? { quiet: 'GitHub only asks whether somebody listens' } : interpretPayload(named, payload);
 }
 
-function seenOf(kind: string, payload: Payload): Seen {
+function interpretPayload(kind: string, payload: Payload): Seen {
   const repository = payload.repository?.full_name ?? 'no repository';
   const quiet = whyQuiet(payload);
   if (quiet !== null) return { quiet };
-  const fields = { repository, ...fieldsOf(payload) };
+  const fields = { repository, ...getEventFields(payload) };
   const title = oneLine(`${kind} of ${Object.values(fields).join(', ')}`, 200);
   return {
     event: { from: 'github', kind, fields, title },
-    about: ['github', kind, ...keysOf(payload, repository)].join(' '),
+    about: ['github', kind, ...getDedupKeys(payload, repository)].join(' '),
     // Only metrics show how the deployment affected the service, and the webhook includes none.
     ...(payload.deployment_status?.state === 'success' && { isWell: 'the deployment came to its end' }),
   };
@@ -64,7 +64,7 @@ function whyQuiet({ action, workflow_run: run, deployment_status: status, alert 
   return null;
 }
 
-function fieldsOf({
+function getEventFields({
   workflow_run: run,
   deployment_status: status,
   deployment,
@@ -80,7 +80,7 @@ function fieldsOf({
  * Returns the deduplication keys. Each deployed revision is separate, but repeated failures of a workflow are the same
  * problem.
  */
-function keysOf({ workflow_run: run, deployment, alert }: Payload, repository: string): readonly string[] {
+function getDedupKeys({ workflow_run: run, deployment, alert }: Payload, repository: string): readonly string[] {
   if (run) return [repository, run.name ?? '', run.head_branch ?? ''];
   if (deployment) return [repository, deployment.environment, deployment.sha];
   return alert ? [repository, `${alert.number}`] : [repository];

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import * as z from 'zod';
 import { isOwnAlert, OWN_ALERT_REASON } from '../../domain/dispatch/own-notification.js';
-import { jsonOf } from '../../domain/text/json.js';
-import { formatOf } from '../formats.js';
+import { parseJsonOrUndefined } from '../../domain/text/json.js';
+import { detectFormat } from '../formats.js';
 import type { Material } from '../material.js';
-import { eventOf, readWebhook } from './alertmanager.js';
+import { alertToEvent, readWebhook } from './alertmanager.js';
 import { readGithub } from './github.js';
 import { readPagerduty } from './pagerduty.js';
 import type { Seen } from './seen.js';
@@ -14,7 +14,7 @@ import type { Seen } from './seen.js';
  * Alertmanager. Any other file yields an event for its format.
  */
 export function readEvents(file: Material): readonly Seen[] {
-  const json = jsonOf(file.text);
+  const json = parseJsonOrUndefined(file.text);
   return readAlerts(file.text, json) ?? [readPagerduty(json)?.seen ?? readGithub(json, null) ?? fileSeen(file)];
 }
 
@@ -26,7 +26,7 @@ function readAlerts(text: string, json: unknown): readonly Seen[] | null {
   if (!read.ok) return [{ quiet: read.why }];
   // Resolved alerts are included, because they matter to the agent responsible for the service.
   return read.alerts.map((alert) =>
-    isOwnAlert(alert.text) ? { quiet: OWN_ALERT_REASON } : { event: eventOf(alert), about: alert.key },
+    isOwnAlert(alert.text) ? { quiet: OWN_ALERT_REASON } : { event: alertToEvent(alert), about: alert.key },
   );
 }
 
@@ -34,8 +34,8 @@ const OwnWebhook = z.object({ apiVersion: z.literal('medic/v1'), kind: z.literal
 
 /** Creates the event for a submitted file. Files with identical content share a deduplication key. */
 export function fileSeen(file: Material): Seen {
-  if (OwnWebhook.safeParse(jsonOf(file.text)).success) return { quiet: OWN_ALERT_REASON };
-  const kind = formatOf(file) ?? 'unknown';
+  if (OwnWebhook.safeParse(parseJsonOrUndefined(file.text)).success) return { quiet: OWN_ALERT_REASON };
+  const kind = detectFormat(file) ?? 'unknown';
   const about = createHash('sha256').update(file.text).digest('hex');
   return { event: { from: 'file', kind, fields: { name: file.name }, title: file.name }, about: `file ${about}` };
 }

@@ -13,7 +13,7 @@ export const isDate = (cell: string): boolean =>
 const hasYear = (cell: string): boolean => /\b\d{4}\b/.test(cell) && !Number.isNaN(Date.parse(`${cell} UTC`));
 
 /** Infers the order of day and month from all cells. Returns `null` if it is ambiguous. */
-export function orderOf(cells: readonly string[]): DayOrder | null {
+export function inferDayOrder(cells: readonly string[]): DayOrder | null {
   const written = cells.flatMap((cell) => YEAR_LAST.exec(cell) ?? []);
   if (written.length === 0 || written.includes('.')) return 'day-first';
   const pairs = cells.flatMap((cell) => {
@@ -32,7 +32,7 @@ export function isOpen(cell: string): boolean {
 }
 
 /** Parses a date to epoch ms. Assumes UTC if there is no time zone. */
-export function dateOf(cell: string, order: DayOrder): number {
+export function parseDate(cell: string, order: DayOrder): number {
   if (EPOCH.test(cell)) return Number(cell) * (cell.length === 10 ? 1000 : 1);
   const [, first, , second, year] = YEAR_LAST.exec(cell) ?? [];
   if (first && second && year) {
@@ -49,7 +49,7 @@ export function dateOf(cell: string, order: DayOrder): number {
  * Parses a machine-written timestamp to epoch ms. Assumes UTC if there is no time zone. Returns `NaN` for invalid
  * input.
  */
-export function timeOf(text: string): number {
+export function parseTimestamp(text: string): number {
   const moment = text.trim();
   const hasZone = /(?:Z|UTC|GMT|[+-]\d\d:?\d\d)$/i.test(moment);
   return Date.parse(hasZone ? moment : `${moment.replace(' ', 'T')}Z`);

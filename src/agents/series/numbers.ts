@@ -8,7 +8,7 @@ export type Decimal = '.' | ',';
 const NUMBER = /^\(?[-+]?\d[\d.,]*(?:e[-+]?\d+)?\)?$/i;
 
 /** Strips the currency and whitespace from a cell. Returns `null` if the cell is not a number. */
-export function digitsOf(cell: string): string | null {
+export function extractDigits(cell: string): string | null {
   const bare = cell
     .replaceAll(/[\s\u00a0\u202f']/g, '')
     .replace(/^([-+(]*)(?:[$€£¥]|[A-Z]{3}\$?)/, '$1')
@@ -17,14 +17,14 @@ export function digitsOf(cell: string): string | null {
 }
 
 /** Infers the decimal separator from all the numbers. Returns `null` if it is ambiguous. */
-export function decimalOf(numbers: readonly string[]): Decimal | null {
-  const votes = new Set(numbers.flatMap(voteOf));
+export function inferDecimalSeparator(numbers: readonly string[]): Decimal | null {
+  const votes = new Set(numbers.flatMap(guessSeparator));
   if (votes.size === 1) return [...votes][0] ?? null;
   const isOpen = votes.size > 1 || numbers.some((number) => /[.,]/.test(number));
   return isOpen ? null : '.';
 }
 
-function voteOf(number: string): Decimal[] {
+function guessSeparator(number: string): Decimal[] {
   const signs = number.replaceAll(/[^.,]/g, '');
   if (/e/i.test(number) && signs.length === 1) return [signs as Decimal];
   const last = signs.at(-1) as Decimal | undefined;
@@ -36,7 +36,7 @@ function voteOf(number: string): Decimal[] {
   return /^[-+(]*[1-9]\d{0,2}[.,]\d{3}\)?$/.test(number) ? [] : [last];
 }
 
-export function numberOf(digits: string, decimal: Decimal): number {
+export function parseLocalizedNumber(digits: string, decimal: Decimal): number {
   const plain = digits.replaceAll(decimal === '.' ? ',' : '.', '').replace(',', '.');
   const value = Number(plain.replaceAll(/[()+]/g, ''));
   return digits.startsWith('(') ? -value : value;

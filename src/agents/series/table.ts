@@ -1,7 +1,7 @@
 import Papa from 'papaparse';
 import { oneLine } from '../../domain/text/plain-text.js';
-import { type DayOrder, dateOf, isDate, isOpen, orderOf } from './dates.js';
-import { type Decimal, decimalOf, digitsOf, numberOf } from './numbers.js';
+import { type DayOrder, parseDate, isDate, isOpen, inferDayOrder } from './dates.js';
+import { type Decimal, inferDecimalSeparator, extractDigits, parseLocalizedNumber } from './numbers.js';
 import type { Point, Series } from './series.js';
 
 /** The series in a table, or a message that explains why the table cannot be read. */
@@ -19,26 +19,26 @@ const NAME = /service|product|project|category|resource|team|account|name|sku/i;
  */
 export function readTable(text: string): ReadTable | null {
   const { data } = Papa.parse<string[]>(text, { skipEmptyLines: 'greedy' });
-  const rows = data.map((row) => row.map(cellOf));
+  const rows = data.map((row) => row.map(normalizeCell));
   const dates = columnOfDates(rows);
   if (dates === null) return null;
   const body = rows.filter((row) => isDate(row[dates] ?? ''));
   const days = body.map((row) => row[dates] ?? '');
-  const columns = columnsOf(rows, body).filter(({ at }) => at !== dates);
+  const columns = splitColumns(rows, body).filter(({ at }) => at !== dates);
   const names = new Set(days).size < days.length ? nameColumn(columns) : null;
-  const amounts = names ? amountOf(columns) : amountsOf(columns);
-  const order = orderOf(days);
-  const decimal = decimalOf(amounts.flatMap(({ cells }) => cells.flatMap((cell) => digitsOf(cell) ?? [])));
+  const amounts = names ? pickAmountColumn(columns) : listAmountColumns(columns);
+  const order = inferDayOrder(days);
+  const decimal = inferDecimalSeparator(amounts.flatMap(({ cells }) => cells.flatMap((cell) => extractDigits(cell) ?? [])));
   const gap = whyUnclear({ days, order, amounts, decimal });
   if (order === null || decimal === null || gap !== null) return { gap: gap ?? 'it cannot be read' };
-  const times = days.map((day) => dateOf(day, order));
-  const numbers = ({ cells }: Column) => cells.map((cell) => numberOf(digitsOf(cell) ?? '0', decimal));
+  const times = days.map((day) => parseDate(day, order));
+  const numbers = ({ cells }: Column) => cells.map((cell) => parseLocalizedNumber(extractDigits(cell) ?? '0', decimal));
   if (names) return { series: amounts.flatMap((amount) => byName(names.cells, times, numbers(amount))) };
-  return { series: amounts.map((amount) => seriesOf(amount.head, times, numbers(amount))) };
+  return { series: amounts.map((amount) => buildSeries(amount.head, times, numbers(amount))) };
 }
 
 /** Trims a cell and replaces common placeholders for a missing value with an empty string. */
-const cellOf = (cell: string): string => (/^(?:-|n\/?a|nan|null|none)$/i.test(cell.trim()) ? '' : cell.trim());
+const normalizeCell = (cell: string): string => (/^(?:-|n\/?a|nan|null|none)$/i.test(cell.trim()) ? '' : cell.trim());
 
 /** Returns a message that tells the user what to reformat, or `null` if the table is unambiguous. */
 function whyUnclear({
@@ -55,7 +55,7 @@ function whyUnclear({
   if (order === null) return `${days.find(isOpen)} may be in two months: write dates as 2026-12-24`;
   if (amounts.length === 0) return 'no column holds numbers, or several do and none is called `cost`';
   for (const { head, cells } of amounts) {
-    const strange = cells.find((cell) => cell !== '' && digitsOf(cell) === null);
+    const strange = cells.find((cell) => cell !== '' && extractDigits(cell) === null);
     if (strange !== undefined) return `\`${oneLine(strange, 40)}\` below ${head} is no number`;
   }
   const open = amounts.flatMap(({ cells }) => cells).find((cell) => /[.,]/.test(cell));
@@ -80,9 +80,9 @@ interface Column {
  * Splits the body into columns. The header is the row above the body with the most distinct cells, which excludes title
  * and unit rows.
  */
-function columnsOf(rows: readonly (readonly string[])[], body: readonly (readonly string[])[]): Column[] {
+function splitColumns(rows: readonly (readonly string[])[], body: readonly (readonly string[])[]): Column[] {
   const above = rows.slice(0, rows.indexOf(body[0] ?? []));
-  const wordy = above.filter((row) => row.slice(1).every((cell) => digitsOf(cell) === null));
+  const wordy = above.filter((row) => row.slice(1).every((cell) => extractDigits(cell) === null));
   const heads = wordy.sort((a, b) => new Set(b).size - new Set(a).size)[0] ?? [];
   const width = Math.max(...body.map(({ length }) => length));
   return Array.from({ length: width }, (_, at) => ({
@@ -95,18 +95,18 @@ function columnsOf(rows: readonly (readonly string[])[], body: readonly (readonl
 const numeric = (columns: readonly Column[]): readonly Column[] =>
   columns.filter(({ cells }) => {
     const filled = cells.filter((cell) => cell !== '');
-    return filled.filter((cell) => digitsOf(cell) !== null).length > filled.length / 2;
+    return filled.filter((cell) => extractDigits(cell) !== null).length > filled.length / 2;
   });
 
 /** Returns all numeric columns. Totals are dropped as redundant if their parts are present. */
-function amountsOf(columns: readonly Column[]): readonly Column[] {
+function listAmountColumns(columns: readonly Column[]): readonly Column[] {
   const numbers = numeric(columns);
   const parts = numbers.filter(({ head }) => !/total|summe/i.test(head));
   return parts.length > 0 ? parts : numbers;
 }
 
 /** Returns the amount column for a table with a name column, or no column if the choice is ambiguous. */
-function amountOf(columns: readonly Column[]): readonly Column[] {
+function pickAmountColumn(columns: readonly Column[]): readonly Column[] {
   const numbers = numeric(columns);
   const [called] = numbers.filter(({ head }) => AMOUNT.test(head));
   return called ? [called] : numbers.length === 1 ? numbers : [];
@@ -126,7 +126,7 @@ function byName(names: readonly string[], times: readonly number[], values: read
   }));
   return [...new Set(rows.map(({ name }) => name))].map((name) => {
     const own = rows.filter((row) => row.name === name);
-    return seriesOf(
+    return buildSeries(
       name,
       own.map(({ at }) => at),
       own.map(({ value }) => value),
@@ -134,7 +134,7 @@ function byName(names: readonly string[], times: readonly number[], values: read
   });
 }
 
-function seriesOf(name: string, times: readonly number[], values: readonly number[]): Series {
+function buildSeries(name: string, times: readonly number[], values: readonly number[]): Series {
   const points = times.map((at, index): Point => ({ at, value: values[index] ?? 0 }));
   return { name: oneLine(name, 160), points: points.sort((a, b) => a.at - b.at), kind: 'sum' };
 }

@@ -72,7 +72,7 @@ function aTest(draft: ProposalDraft, hypothesis: Hypothesis | null, evidence: re
   if (!isCompletedQuery(look))
     return [`the named test ${look.id} is ${look.call ? 'a query without an answer' : 'a cluster state'}`];
   return [
-    ...(!hypothesis || citesOf(hypothesis).includes(look.id)
+    ...(!hypothesis || listCitations(hypothesis).includes(look.id)
       ? []
       : [`the named test ${look.id} is not cited by ${name}`]),
     ...(isBlank(test.wouldHaveRefuted) ? [`what in ${look.id} would have refuted ${name} is not said`] : []),
@@ -88,7 +88,7 @@ function anAlternative(draft: ProposalDraft, board: readonly Hypothesis[]): stri
   const other = board.find((h) => causeName(h.cause) === name);
   if (!other) return [`the named alternative ${name} is no hypothesis of this ticket`];
   return [
-    ...(citesOf(other).length > 0 ? [] : [`no evidence was weighed for the named alternative ${other.id}`]),
+    ...(listCitations(other).length > 0 ? [] : [`no evidence was weighed for the named alternative ${other.id}`]),
     ...(isBlank(alternative.why) ? [`why ${other.id} is not the cause is not said`] : []),
   ];
 }
@@ -130,6 +130,6 @@ function unrefuted(h: Hypothesis, looks: ReadonlySet<EvidenceId>): string[] {
 
 const isCompletedQuery = ({ call, exit }: Evidence): boolean => call !== null && exit !== null;
 
-const citesOf = (h: Hypothesis): readonly EvidenceId[] => [...h.for, ...h.against];
+const listCitations = (h: Hypothesis): readonly EvidenceId[] => [...h.for, ...h.against];
 
 const isBlank = (text: string): boolean => text.trim() === '';

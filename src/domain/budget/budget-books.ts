@@ -81,23 +81,23 @@ export const MAX_TICKETS = 100;
 export const own = <T>(of: Readonly<Record<string, T>>, key: string): T | undefined =>
   Object.hasOwn(of, key) ? of[key] : undefined;
 
-export const monthOf = (at: Instant): string => at.slice(0, 7);
-export const dayOf = (at: Instant): string => at.slice(0, 10);
+export const getMonthKey = (at: Instant): string => at.slice(0, 7);
+export const getDayKey = (at: Instant): string => at.slice(0, 10);
 
 export function monthBefore(month: string): string {
   const [year = 0, number = 0] = month.split('-').map(Number);
-  return monthOf(new Date(Date.UTC(year, number - 2, 1)).toISOString());
+  return getMonthKey(new Date(Date.UTC(year, number - 2, 1)).toISOString());
 }
 
 /** Returns the accounts that a call is charged to, from the broadest to the narrowest. */
-export const scopesOf = ({ ticket, agent, at }: BudgetRequester): readonly Scope[] => [
-  { kind: 'month', month: monthOf(at) },
-  { kind: 'agent', month: monthOf(at), agent },
+export const listAccountScopes = ({ ticket, agent, at }: BudgetRequester): readonly Scope[] => [
+  { kind: 'month', month: getMonthKey(at) },
+  { kind: 'agent', month: getMonthKey(at), agent },
   { kind: 'ticket', ticket },
 ];
 
 /** Returns an account, or `undefined` if it was never used or has been pruned. */
-export function accountOf({ months, tickets }: LedgerTotals, scope: Scope): Account | undefined {
+export function getAccount({ months, tickets }: LedgerTotals, scope: Scope): Account | undefined {
   switch (scope.kind) {
     case 'month':
       return months[scope.month];
@@ -142,20 +142,20 @@ function changed<T>(
 
 /** Checks whether the agent has an account, or there is room to create one. */
 export function canOpenAgentAccount({ months }: LedgerTotals, { agent, at }: BudgetRequester): boolean {
-  const agents = months[monthOf(at)]?.agents ?? {};
+  const agents = months[getMonthKey(at)]?.agents ?? {};
   return own(agents, agent) !== undefined || Object.keys(agents).length < MAX_AGENTS;
 }
 
 /** Creates the accounts that a call needs, and records the time of the ticket's request. */
 export function openAccounts(books: LedgerTotals, asker: BudgetRequester): LedgerTotals {
   const { ticket, agent, at } = asker;
-  const month = books.months[monthOf(at)] ?? EMPTY_MONTH;
+  const month = books.months[getMonthKey(at)] ?? EMPTY_MONTH;
   const agents = canOpenAgentAccount(books, asker)
     ? { ...month.agents, [agent]: own(month.agents, agent) ?? EMPTY_ACCOUNT }
     : month.agents;
   return {
     ...books,
-    months: { ...books.months, [monthOf(at)]: { ...month, agents } },
+    months: { ...books.months, [getMonthKey(at)]: { ...month, agents } },
     tickets: { ...books.tickets, [ticket]: { ...(books.tickets[ticket] ?? EMPTY_ACCOUNT), at } },
   };
 }
@@ -167,9 +167,9 @@ export function addToAccounts(books: LedgerTotals, held: Held, by: { readonly sp
     spent: account.spent + by.spent,
     reserved: account.reserved + by.reserved,
   });
-  const booked = scopesOf(held).reduce((sum, scope) => changeAccount(sum, scope, add), books);
+  const booked = listAccountScopes(held).reduce((sum, scope) => changeAccount(sum, scope, add), books);
   if (by.spent === 0) return booked;
-  const day = dayOf(held.at);
+  const day = getDayKey(held.at);
   return { ...booked, days: { ...booked.days, [day]: (booked.days[day] ?? 0) + by.spent } };
 }
 
@@ -178,7 +178,7 @@ export function addToAccounts(books: LedgerTotals, held: Held, by: { readonly sp
  * unknown call (`pinned`). An evicted ticket starts a new account on its next request.
  */
 export function pruneLedgerTotals(books: LedgerTotals, { now, pinned }: { now: Instant; pinned: ReadonlySet<string> }): LedgerTotals {
-  const last = monthBefore(monthOf(now));
+  const last = monthBefore(getMonthKey(now));
   const kept = Object.keys(books.months).sort().slice(-MONTHS_KEPT);
   const months = kept.flatMap((key) => {
     const month = books.months[key];
@@ -186,7 +186,7 @@ export function pruneLedgerTotals(books: LedgerTotals, { now, pinned }: { now: I
   });
   return {
     months: Object.fromEntries(months),
-    days: Object.fromEntries(Object.entries(books.days).filter(([day]) => monthOf(day) >= last)),
+    days: Object.fromEntries(Object.entries(books.days).filter(([day]) => getMonthKey(day) >= last)),
     tickets: keptTickets(books.tickets, pinned),
   };
 }

@@ -1,5 +1,5 @@
 import { type Instant, instant } from '../ids.js';
-import { type LedgerTotals, monthOf } from './budget-books.js';
+import { type LedgerTotals, getMonthKey } from './budget-books.js';
 import type { Micros } from './money.js';
 
 /** Projected cost of the month: the amount spent and reserved, plus the recent daily mean for the remaining time. */
@@ -20,19 +20,19 @@ const DAY_MS = 86_400_000;
 const LOOK_BACK_DAYS = 7;
 
 export function forecast({ months, days }: LedgerTotals, now: Instant): Forecast {
-  const month = months[monthOf(now)];
+  const month = months[getMonthKey(now)];
   const today = Date.parse(`${now.slice(0, 10)}T00:00:00.000Z`);
   const since = instant(today - (LOOK_BACK_DAYS - 1) * DAY_MS).slice(0, 10);
   const recent = Object.entries(days).filter(([day]) => day >= since);
   const [first = now.slice(0, 10)] = recent.map(([day]) => day).sort();
   const overDays = Math.max(1, (Date.parse(now) - Date.parse(`${first}T00:00:00.000Z`)) / DAY_MS);
   const perDayMicros = Math.round(recent.reduce((sum, [, micros]) => sum + micros, 0) / overDays);
-  const daysLeft = (endOf(now) - Date.parse(now)) / DAY_MS;
+  const daysLeft = (getMonthEndMs(now) - Date.parse(now)) / DAY_MS;
   const committed = month ? month.spent + month.reserved : 0;
   return { micros: committed + Math.round(perDayMicros * daysLeft), perDayMicros, overDays, daysLeft };
 }
 
-function endOf(now: Instant): number {
+function getMonthEndMs(now: Instant): number {
   const date = new Date(now);
   return Date.UTC(date.getUTCFullYear(), date.getUTCMonth() + 1, 1);
 }

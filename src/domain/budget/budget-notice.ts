@@ -1,5 +1,5 @@
-import { accountOf, type LedgerTotals, changeAccount, type Scope } from './budget-books.js';
-import { type Ceilings, ceilingOf, isWarning, nameOf } from './ceilings.js';
+import { getAccount, type LedgerTotals, changeAccount, type Scope } from './budget-books.js';
+import { type Ceilings, getCeiling, isWarning, formatAccountName } from './ceilings.js';
 import { dollars } from './money.js';
 
 /** A budget notification. */
@@ -20,15 +20,15 @@ export interface NoticeResult {
  * again only if its ceiling is raised. No warning follows a notice that the ceiling was reached.
  */
 export const warn = (books: LedgerTotals, scopes: readonly Scope[], ceilings: Ceilings): NoticeResult =>
-  scopes.reduce<NoticeResult>((told, scope) => warnOf(told, scope, ceilings), { books, notices: [] });
+  scopes.reduce<NoticeResult>((told, scope) => addAccountWarning(told, scope, ceilings), { books, notices: [] });
 
-function warnOf(told: NoticeResult, scope: Scope, ceilings: Ceilings): NoticeResult {
-  const account = accountOf(told.books, scope);
-  const ceiling = ceilingOf(scope, ceilings);
+function addAccountWarning(told: NoticeResult, scope: Scope, ceilings: Ceilings): NoticeResult {
+  const account = getAccount(told.books, scope);
+  const ceiling = getCeiling(scope, ceilings);
   if (!account || ceiling === null || !isWarning(account, ceiling, ceilings.warnAt)) return told;
   if (ceiling <= Math.max(account.warned ?? 0, account.reached ?? 0)) return told;
   const percent = Math.round(ceilings.warnAt * 100);
-  const text = `${percent} % of the ceiling of ${dollars(ceiling)} for ${nameOf(scope)} is spent: ${dollars(account.spent)}.`;
+  const text = `${percent} % of the ceiling of ${dollars(ceiling)} for ${formatAccountName(scope)} is spent: ${dollars(account.spent)}.`;
   return {
     books: changeAccount(told.books, scope, (a) => ({ ...a, warned: ceiling })),
     notices: [...told.notices, { kind: 'warning', text }],
@@ -44,7 +44,7 @@ export function recordCeilingReached(
   scope: Scope,
   { ceiling, reason }: { ceiling: number; reason: string },
 ): NoticeResult {
-  const account = accountOf(books, scope);
+  const account = getAccount(books, scope);
   const isTold = !account || ceiling <= (account.reached ?? -1);
   return {
     books: changeAccount(books, scope, (before) => ({

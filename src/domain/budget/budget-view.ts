@@ -1,7 +1,7 @@
 import type { Instant } from '../ids.js';
-import { type Account, accountOf, EMPTY_ACCOUNT, monthOf, type Scope } from './budget-books.js';
+import { type Account, getAccount, EMPTY_ACCOUNT, getMonthKey, type Scope } from './budget-books.js';
 import { type Forecast, forecast } from './budget-forecast.js';
-import { type BudgetState, type Ceilings, ceilingOf, stateOf } from './ceilings.js';
+import { type BudgetState, type Ceilings, getCeiling, getBudgetState } from './ceilings.js';
 import { EMPTY_LEDGER, type Ledger, type LedgerCounts } from './ledger-state.js';
 import type { Micros } from './money.js';
 
@@ -46,9 +46,9 @@ const TICKETS_SHOWN = 20;
 /** Builds a budget snapshot. `ledger` is `null` if the instance has never requested a paid call. */
 export function viewBudget(ledger: Ledger | null, ceilings: Ceilings, now: Instant): BudgetView {
   const { books, counts } = ledger ?? EMPTY_LEDGER;
-  const month = monthOf(now);
+  const month = getMonthKey(now);
   const current = books.months[month];
-  const view = (scope: Scope) => viewAccount(scope, accountOf(books, scope) ?? EMPTY_ACCOUNT, ceilings);
+  const view = (scope: Scope) => viewAccount(scope, getAccount(books, scope) ?? EMPTY_ACCOUNT, ceilings);
   const agents = [...new Set([...Object.keys(ceilings.agents), ...Object.keys(current?.agents ?? {})])].sort();
   return {
     at: now,
@@ -67,7 +67,7 @@ export function viewBudget(ledger: Ledger | null, ceilings: Ceilings, now: Insta
       .sort((a, b) => cost(b) - cost(a))
       .slice(0, TICKETS_SHOWN),
     days: Object.entries(books.days)
-      .filter(([day]) => monthOf(day) === month)
+      .filter(([day]) => getMonthKey(day) === month)
       .map(([day, spentMicros]) => ({ day, spentMicros }))
       .sort((a, b) => a.day.localeCompare(b.day)),
     months: Object.entries(books.months)
@@ -78,13 +78,13 @@ export function viewBudget(ledger: Ledger | null, ceilings: Ceilings, now: Insta
 }
 
 function viewAccount(scope: Scope, account: Account, ceilings: Ceilings): AccountView {
-  const ceilingMicros = ceilingOf(scope, ceilings);
+  const ceilingMicros = getCeiling(scope, ceilings);
   return {
     spentMicros: account.spent,
     reservedMicros: account.reserved,
     ceilingMicros,
     leftMicros: ceilingMicros === null ? null : Math.max(0, ceilingMicros - account.spent - account.reserved),
-    state: stateOf(account, ceilingMicros, ceilings.warnAt),
+    state: getBudgetState(account, ceilingMicros, ceilings.warnAt),
   };
 }
 

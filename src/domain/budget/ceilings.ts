@@ -1,5 +1,5 @@
 import { type Account, MAX_AGENTS, own, type Scope } from './budget-books.js';
-import { dollars, type Micros, microsOf } from './money.js';
+import { dollars, type Micros, usdToMicros } from './money.js';
 import { AGENT_NAME, isFields } from './reservation.js';
 
 /** Spending limits for paid calls, from policies/budget.yaml. */
@@ -18,21 +18,21 @@ export interface Ceilings {
 export const MAX_USD = 1e6;
 
 /** Returns an account's ceiling, or `null` if it has none of its own. */
-export function ceilingOf(scope: Scope, ceilings: Ceilings): Micros | null {
+export function getCeiling(scope: Scope, ceilings: Ceilings): Micros | null {
   switch (scope.kind) {
     case 'month':
-      return microsOf(ceilings.monthUsd);
+      return usdToMicros(ceilings.monthUsd);
     case 'agent': {
       const usd = own(ceilings.agents, scope.agent);
-      return usd === undefined ? null : microsOf(usd);
+      return usd === undefined ? null : usdToMicros(usd);
     }
     case 'ticket':
-      return microsOf(ceilings.ticketUsd);
+      return usdToMicros(ceilings.ticketUsd);
   }
 }
 
 /** Returns an account's display name. */
-export function nameOf(scope: Scope): string {
+export function formatAccountName(scope: Scope): string {
   switch (scope.kind) {
     case 'month':
       return `the month ${scope.month}`;
@@ -44,7 +44,7 @@ export function nameOf(scope: Scope): string {
 }
 
 /** Explains a refused call, giving the ceiling and the amounts spent, reserved and requested. */
-export const refusalOf = ({
+export const describeBudgetRefusal = ({
   scope,
   account,
   ceiling,
@@ -55,7 +55,7 @@ export const refusalOf = ({
   readonly ceiling: Micros;
   readonly asked: Micros;
 }): string =>
-  `the ceiling of ${dollars(ceiling)} for ${nameOf(scope)} leaves too little: ${dollars(account.spent)} spent, ` +
+  `the ceiling of ${dollars(ceiling)} for ${formatAccountName(scope)} leaves too little: ${dollars(account.spent)} spent, ` +
   `${dollars(account.reserved)} reserved, ${dollars(asked)} asked for`;
 
 export type BudgetState =
@@ -65,7 +65,7 @@ export type BudgetState =
   /** Paid calls are being refused, because the last request did not fit or nothing is left. */
   | 'reached';
 
-export function stateOf(account: Account, ceiling: Micros | null, warnAt: number): BudgetState {
+export function getBudgetState(account: Account, ceiling: Micros | null, warnAt: number): BudgetState {
   if (ceiling === null) return 'open';
   if (account.spent + account.reserved >= ceiling) return 'reached';
   if (account.refusing !== undefined && ceiling <= account.refusing) return 'reached';

@@ -1,5 +1,5 @@
 import type { Instant } from '../ids.js';
-import { type LedgerTotals, changeMonth, type Held, type MonthAccount, monthOf, EMPTY_TOTALS } from './budget-books.js';
+import { type LedgerTotals, changeMonth, type Held, type MonthAccount, getMonthKey, EMPTY_TOTALS } from './budget-books.js';
 import type { BudgetNotice } from './budget-notice.js';
 import type { Ceilings } from './ceilings.js';
 import type { CeilingKind, ReserveAnswer } from './reservation.js';
@@ -77,7 +77,7 @@ type MonthCount = 'calls' | 'refused' | 'lost' | 'found' | 'overruns';
 /** Increments a month's counters. */
 export function countInMonth(books: LedgerTotals, at: Instant, by: Partial<Record<MonthCount, number>>): LedgerTotals {
   const entries = Object.entries(by) as [MonthCount, number][];
-  return changeMonth(books, monthOf(at), (month: MonthAccount) => ({
+  return changeMonth(books, getMonthKey(at), (month: MonthAccount) => ({
     ...month,
     ...Object.fromEntries(entries.map(([name, more]) => [name, month[name] + more])),
   }));

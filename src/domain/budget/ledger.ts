@@ -1,19 +1,19 @@
 import { type Instant, instant } from '../ids.js';
 import {
-  accountOf,
+  getAccount,
   addToAccounts,
   changeAccount,
   type Held,
   canOpenAgentAccount,
   MAX_AGENTS,
-  monthOf,
+  getMonthKey,
   openAccounts,
   pruneLedgerTotals,
   type Scope,
-  scopesOf,
+  listAccountScopes,
 } from './budget-books.js';
 import { recordCeilingReached, warn } from './budget-notice.js';
-import { type Ceilings, ceilingOf, refusalOf } from './ceilings.js';
+import { type Ceilings, getCeiling, describeBudgetRefusal } from './ceilings.js';
 import { type Changed, count, countInMonth, firstAnswer, type Ledger } from './ledger-state.js';
 import { dollars, type Micros } from './money.js';
 import type { Reservation, ReserveAnswer, Settlement } from './reservation.js';
@@ -97,15 +97,15 @@ interface Refusal {
 }
 
 function whyNot({ books }: Ledger, held: Held, ceilings: Ceilings): Refusal | null {
-  for (const scope of scopesOf(held)) {
-    const account = accountOf(books, scope);
-    const ceiling = ceilingOf(scope, ceilings);
+  for (const scope of listAccountScopes(held)) {
+    const account = getAccount(books, scope);
+    const ceiling = getCeiling(scope, ceilings);
     if (!account || ceiling === null || account.spent + account.reserved + held.micros <= ceiling) continue;
-    return { scope, ceiling, reason: refusalOf({ scope, account, ceiling, asked: held.micros }) };
+    return { scope, ceiling, reason: describeBudgetRefusal({ scope, account, ceiling, asked: held.micros }) };
   }
   if (canOpenAgentAccount(books, held)) return null;
-  const reason = `${MAX_AGENTS} agents had paid calls in ${monthOf(held.at)}, and no more have an account`;
-  return { scope: { kind: 'agent', month: monthOf(held.at), agent: held.agent }, ceiling: 0, reason };
+  const reason = `${MAX_AGENTS} agents had paid calls in ${getMonthKey(held.at)}, and no more have an account`;
+  return { scope: { kind: 'agent', month: getMonthKey(held.at), agent: held.agent }, ceiling: 0, reason };
 }
 
 function refuse(
@@ -125,7 +125,7 @@ function refuse(
 }
 
 function grant(ledger: Ledger, held: Held): Changed {
-  const free = scopesOf(held).reduce(
+  const free = listAccountScopes(held).reduce(
     (books, scope) => changeAccount(books, scope, (account) => ({ ...account, refusing: undefined })),
     ledger.books,
   );
@@ -170,7 +170,7 @@ function finish(ledger: Ledger, held: Held, by: { readonly spent: Micros; readon
   const done = { ...ledger, books: addToAccounts(ledger.books, held, by), done: [...ledger.done, held.id] };
   const excess = by.spent + by.reserved;
   if (excess <= 0) return { ledger: done, notices: [] };
-  const isFirst = ledger.books.months[monthOf(held.at)]?.overruns === 0;
+  const isFirst = ledger.books.months[getMonthKey(held.at)]?.overruns === 0;
   const counted = count({ ...done, books: countInMonth(done.books, held.at, { overruns: 1 }) }, { overruns: 1 });
   const cost = dollars(held.micros + excess);
   const text = `A call of ticket ${held.ticket} cost ${cost}, more than the ${dollars(held.micros)} reserved as its worst case. It is booked; the estimate is wrong.`;
@@ -180,7 +180,7 @@ function finish(ledger: Ledger, held: Held, by: { readonly spent: Micros; readon
 /** Issues warnings for the affected accounts, except those of past months. */
 function warned(ledger: Ledger, touched: readonly Held[], now: Instant): Changed {
   if (!ledger.ceilings) return { ledger, notices: [] };
-  const scopes = touched.flatMap(scopesOf).filter((scope) => scope.kind === 'ticket' || scope.month === monthOf(now));
+  const scopes = touched.flatMap(listAccountScopes).filter((scope) => scope.kind === 'ticket' || scope.month === getMonthKey(now));
   const { books, notices } = warn(ledger.books, scopes, ledger.ceilings);
   return { ledger: { ...ledger, books }, notices };
 }

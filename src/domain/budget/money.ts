@@ -4,7 +4,7 @@ export type Micros = number;
 export const MICROS_PER_USD = 1_000_000;
 
 /** Converts dollars to the nearest millionth. */
-export const microsOf = (usd: number): Micros => Math.round(usd * MICROS_PER_USD);
+export const usdToMicros = (usd: number): Micros => Math.round(usd * MICROS_PER_USD);
 
 /**
  * Formats an amount as `12.34 USD`. Amounts below one dollar, which are typical of single calls, get four decimals:

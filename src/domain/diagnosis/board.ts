@@ -109,7 +109,7 @@ export function confirmCause(
   );
 }
 
-export const confidenceOf = (hypothesis: Hypothesis): number => hypothesis.confidence.at(-1)?.value ?? 0;
+export const getConfidence = (hypothesis: Hypothesis): number => hypothesis.confidence.at(-1)?.value ?? 0;
 
 /**
  * Checks for a possible intermittent cause, in which case having no violations now does not mean that the problem is
@@ -125,7 +125,7 @@ export const mayReturn = (board: readonly Hypothesis[]): boolean =>
 export function leading(board: readonly Hypothesis[]): Hypothesis | null {
   const rank = { confirmed: 0, supported: 1, open: 2, refuted: 3 } as const;
   const [first] = [...board].sort(
-    (a, b) => rank[a.status] - rank[b.status] || confidenceOf(b) - confidenceOf(a) || a.id.localeCompare(b.id),
+    (a, b) => rank[a.status] - rank[b.status] || getConfidence(b) - getConfidence(a) || a.id.localeCompare(b.id),
   );
   return first && first.status !== 'refuted' ? first : null;
 }

@@ -103,12 +103,12 @@ function weighDuplicate({ of }: Conclude, { ticket, target, others }: Circumstan
     ...(target === null || other.target !== target
       ? [`not a duplicate: ${of} is about ${other.target ?? 'no target'}, this one about ${target ?? 'none'}`]
       : []),
-    ...(numberOf(of) > numberOf(ticket) ? [`not a duplicate: ${of} is the younger one`] : []),
+    ...(getTicketNumber(of) > getTicketNumber(ticket) ? [`not a duplicate: ${of} is the younger one`] : []),
   ];
   return reasons.length === 0 ? accept(`${of} is open and about ${target}, too`) : refuse(reasons);
 }
 
-const numberOf = (id: TicketId): number => parseTicketId(id)?.number ?? 0;
+const getTicketNumber = (id: TicketId): number => parseTicketId(id)?.number ?? 0;
 
 const messages = (violations: readonly Violation[]): string => violations.map((v) => v.message).join('; ');
 

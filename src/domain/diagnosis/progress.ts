@@ -70,7 +70,7 @@ export function trackQueryResults(
   progress: Progress,
   looks: readonly { readonly call: Call; readonly found: Evidence | null }[],
 ): Progress {
-  const notes = looks.map(({ call, found }) => ({ key: meaningOf(call), outcome: answerOf(found) }));
+  const notes = looks.map(({ call, found }) => ({ key: normalizeCall(call), outcome: getResultKey(found) }));
   const what = looks.map(({ call }) => collapsed(describeCall(call))).join(', ');
   return note(progress, notes, what === '' ? 'no query at all' : `the same queries with the same answers: ${what}`);
 }
@@ -109,7 +109,7 @@ export function noteConclusion(progress: Progress, step: Extract<NextStep, { kin
 export const noteNews = (progress: Progress): Progress => ({ ...progress, ...NOT_IDLE });
 
 /** Returns a warning for the reasoner, once per run of idle turns, and otherwise `null`. */
-export function warningOf(before: Progress, now: Progress): string | null {
+export function getNoProgressWarning(before: Progress, now: Progress): string | null {
   if (now.idle < WARN_AFTER_TURNS || before.idle >= WARN_AFTER_TURNS) return null;
   return `${describeIdleTurns(now)}. Ask or propose something else, or hand over: after ${GIVE_UP_AFTER} a person takes over`;
 }
@@ -140,11 +140,11 @@ const MAX_WHAT = 200;
 const shortened = (text: string): string => (text.length > MAX_WHAT ? `${text.slice(0, MAX_WHAT - 1)}…` : text);
 
 /** Identifies a result by its exit status, body hash and failure reason, ignoring its time and duration. */
-const answerOf = (found: Evidence | null): string =>
+const getResultKey = (found: Evidence | null): string =>
   found ? [found.exit, found.sha256, found.failure ?? ''].join(' ') : 'not asked';
 
 /** Normalises a call, ignoring whitespace and the order of query parameters. */
-export function meaningOf(call: Call): string {
+export function normalizeCall(call: Call): string {
   if (call.kind === 'shell') return callBytes({ ...call, command: collapsed(call.command) });
   const { body, ...rest } = call;
   const path = sortedQuery(call.path);
@@ -156,7 +156,7 @@ function meaningOfStep(step: StepDraft): string {
     case 'action':
       return `${step.action} ${step.target}`;
     case 'call':
-      return `${meaningOf(step.call)} ${step.target}`;
+      return `${normalizeCall(step.call)} ${step.target}`;
     case 'patch':
       return `${collapsed(step.patch.diff)} ${step.target}`;
   }

@@ -26,15 +26,15 @@ export interface HttpCall {
  */
 export type Call = ShellCall | HttpCall;
 
-const bytesOf = new WeakMap<Call, string>();
+const serializedCalls = new WeakMap<Call, string>();
 
 /**
  * Returns a call's canonical text, for hashes, the journal and repeat detection. It is cached for the call's lifetime,
  * because each turn compares the call with all earlier ones.
  */
 export function callBytes(call: Call): string {
-  const bytes = bytesOf.get(call) ?? canonical(call);
-  bytesOf.set(call, bytes);
+  const bytes = serializedCalls.get(call) ?? canonical(call);
+  serializedCalls.set(call, bytes);
   return bytes;
 }
 

@@ -68,8 +68,8 @@ export interface Taken {
  * Returns the update for the dispatcher, and the alert state after sending it. A firing alert is re-sent with each
  * report of it, in case the dispatcher lost it. A resolved alert is sent even if it was never seen firing.
  */
-export function newsOf({ before, after, reports }: Taken): { readonly news: AlertNews; readonly told: AlertTracker } {
-  const shown = shownOf(after);
+export function buildAlertUpdate({ before, after, reports }: Taken): { readonly news: AlertNews; readonly told: AlertTracker } {
+  const shown = selectReportedAlerts(after);
   const repeated = new Set(reports.flatMap(({ firing }) => firing.map(({ violation }) => violation.fingerprint)));
   const active = [...shown.values()].filter((one) => repeated.has(one.fingerprint) || !after.told.has(one.fingerprint));
   const over = reports.flatMap((report) => report.over.map((one) => one.fingerprint));
@@ -82,7 +82,7 @@ export function newsOf({ before, after, reports }: Taken): { readonly news: Aler
  * Selects the first alerts of each kind, plus a summary of the rest. The oldest come first, so an alert that was
  * already reported is never withdrawn.
  */
-function shownOf({ firing }: AlertTracker): Map<string, Violation> {
+function selectReportedAlerts({ firing }: AlertTracker): Map<string, Violation> {
   const alike = new Map<string, number>();
   const shown = new Map<string, Violation>();
   const others: Violation[] = [];
@@ -93,14 +93,14 @@ function shownOf({ firing }: AlertTracker): Map<string, Violation> {
     if (count < MAX_REPORTED_PER_GROUP && shown.size < MAX_REPORTED) shown.set(violation.fingerprint, violation);
     else others.push(violation);
   }
-  const line = lineOf(others);
+  const line = buildSummaryViolation(others);
   return line ? shown.set(line.fingerprint, line) : shown;
 }
 
 const SEVERITIES: readonly Severity[] = ['critical', 'high', 'medium', 'info'];
 
 /** Builds the summary violation. A reported message never changes, so a new summary is issued at each power of ten. */
-function lineOf(others: readonly Violation[]): Violation | null {
+function buildSummaryViolation(others: readonly Violation[]): Violation | null {
   const [first] = others;
   if (!first) return null;
   const names = new Map<string, number>();

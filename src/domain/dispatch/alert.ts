@@ -30,7 +30,7 @@ export interface SortedAlerts {
  * Maps each of a worker's subjects to a function that resolves an address to one of its nodes, or to `null` if none
  * matches.
  */
-export type NodesOf = ReadonlyMap<string, (address: string) => Target | null>;
+export type NodeResolvers = ReadonlyMap<string, (address: string) => Target | null>;
 
 /** Labels that may identify a node. The first match is used. */
 const TARGET_LABELS = ['medic_target', 'instance', 'address', 'store'] as const;
@@ -52,7 +52,7 @@ const SEVERITIES: Readonly<Record<string, Severity>> = {
  * Converts alerts to violations, fingerprinted by subject, alert name and node. The monitoring system's own
  * fingerprints are not used, because they change whenever a label is added.
  */
-export function sortAlerts(alerts: readonly Alert[], nodes: NodesOf): SortedAlerts {
+export function sortAlerts(alerts: readonly Alert[], nodes: NodeResolvers): SortedAlerts {
   const ignored: { alert: string; why: string }[] = [];
   const told = new Map<string, { firing: Map<string, Violation>; over: Map<string, string> }>();
   for (const alert of alerts) {
@@ -62,12 +62,12 @@ export function sortAlerts(alerts: readonly Alert[], nodes: NodesOf): SortedAler
         ? `no subject here is meant; there are ${[...nodes.keys()].join(', ')}`
         : getReasonToIgnore(alert);
     if (subject === null || why !== null) {
-      ignored.push({ alert: nameOf(alert), why: why ?? '' });
+      ignored.push({ alert: getAlertName(alert), why: why ?? '' });
       continue;
     }
     const of = told.get(subject) ?? { firing: new Map(), over: new Map() };
     told.set(subject, of);
-    const violation = violationOf(alert, subject, nodes.get(subject) ?? (() => null));
+    const violation = toViolation(alert, subject, nodes.get(subject) ?? (() => null));
     const { key } = alert;
     if (alert.status === 'resolved') of.over.set(key, violation.fingerprint);
     else of.firing.set(key, violation);
@@ -80,7 +80,7 @@ export function sortAlerts(alerts: readonly Alert[], nodes: NodesOf): SortedAler
   return { reports, ignored };
 }
 
-function subjectFor({ labels }: Alert, nodes: NodesOf): string | null {
+function subjectFor({ labels }: Alert, nodes: NodeResolvers): string | null {
   const named = SUBJECT_LABELS.map((label) => labels[label]).find((name) => name !== undefined && nodes.has(name));
   if (named !== undefined) return named;
   // An explicit subject name that is unknown here refers to another cluster.
@@ -89,26 +89,26 @@ function subjectFor({ labels }: Alert, nodes: NodesOf): string | null {
   return nodes.size === 1 ? (only ?? null) : null;
 }
 
-const severityOf = ({ labels: { severity, level } }: Alert): Severity =>
+const getSeverity = ({ labels: { severity, level } }: Alert): Severity =>
   SEVERITIES[(severity ?? level ?? '').toLowerCase()] ?? 'medium';
 
 /** Returns why a firing alert opens no ticket, or `null`. A resolved alert is always passed on, so that it can clear an earlier one. */
 function getReasonToIgnore(alert: Alert): string | null {
   if (alert.status === 'resolved') return null;
   if (isOwnAlert(alert.text)) return OWN_ALERT_REASON;
-  return severityOf(alert) === 'info' ? 'its severity only informs' : null;
+  return getSeverity(alert) === 'info' ? 'its severity only informs' : null;
 }
 
-const nameOf = ({ labels }: Alert): string => labels.alertname ?? 'unnamed';
+const getAlertName = ({ labels }: Alert): string => labels.alertname ?? 'unnamed';
 
-function violationOf(alert: Alert, subject: string, nodeAt: (address: string) => Target | null): Violation {
+function toViolation(alert: Alert, subject: string, nodeAt: (address: string) => Target | null): Violation {
   const given = TARGET_LABELS.flatMap((label) => alert.labels[label] ?? []);
   const target = given.map(nodeAt).find((node) => node !== null) ?? null;
-  const invariant = `alert:${nameOf(alert)}`;
+  const invariant = `alert:${getAlertName(alert)}`;
   return {
     invariant,
     target,
-    severity: severityOf(alert),
+    severity: getSeverity(alert),
     message: alert.text,
     fingerprint: fingerprint(subject, invariant, target ?? given[0] ?? null),
     since: alert.since,

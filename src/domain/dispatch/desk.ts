@@ -75,7 +75,7 @@ export interface LastReport {
   readonly quiet: boolean;
 }
 
-export const outlineOf = ({ watch, seq, at, givenOutMs, active, suspect, judged }: Report): LastReport => ({
+export const summarizeReport = ({ watch, seq, at, givenOutMs, active, suspect, judged }: Report): LastReport => ({
   watch,
   seq,
   at,
@@ -116,7 +116,7 @@ export interface DispatcherState {
 }
 
 /** Returns the dispatcher's maintenance windows, or an empty set if it never had any. */
-export const maintenanceOf = ({ maintenance }: DispatcherState): MaintenanceState => maintenance ?? NO_MAINTENANCE;
+export const getMaintenanceState = ({ maintenance }: DispatcherState): MaintenanceState => maintenance ?? NO_MAINTENANCE;
 
 export const createDispatcherState = (nextNumber: number): DispatcherState => ({
   nextNumber,
@@ -172,7 +172,7 @@ function whyNot(
 ): Omit<Extract<LeaseAnswer, { granted: false }>, 'granted'> | null {
   const { frozen, lease, acts } = desk;
   if (frozen) return { why: 'frozen', reason: `frozen by ${frozen.by}: ${frozen.reason}` };
-  const window = windowOn(maintenanceOf(desk), request.target, now);
+  const window = windowOn(getMaintenanceState(desk), request.target, now);
   if (window)
     return {
       why: 'maintenance',
@@ -189,7 +189,7 @@ function whyNot(
 }
 
 /** Selects the action runs to count. */
-export interface RunsOf {
+export interface ActionRunFilter {
   readonly action: string;
   readonly target: Target;
   readonly withinMs: number;
@@ -198,7 +198,7 @@ export interface RunsOf {
 }
 
 /** Counts an action's runs on a target within a time window, across all tickets. */
-export const runsWithin = (acts: readonly ActRecord[], of: RunsOf, now: Instant): number =>
+export const runsWithin = (acts: readonly ActRecord[], of: ActionRunFilter, now: Instant): number =>
   acts.filter(
     (a) => a.action === of.action && a.target === of.target && a.key !== of.except && between(a.at, now) < of.withinMs,
   ).length;
@@ -237,7 +237,7 @@ export const isFlapping = (desk: DispatcherState, target: Target | null, now: In
   desk.filed.filter((f) => f.target === target && between(f.at, now) < HOUR_MS).length >= FILING_LIMIT_PER_HOUR;
 
 /** Returns the recently resolved ticket that these violations are a recurrence of, if any. */
-export const recurrenceOf = (
+export const findRecurredTicket = (
   desk: DispatcherState,
   fingerprints: readonly string[],
   { now, withinMs }: { now: Instant; withinMs: number },

@@ -21,8 +21,8 @@ type Declared = Pick<Agent, 'name' | 'triggers'>;
  * Routes an event solely by the agents' declared triggers. The most specific match wins. A tie, or no match at all, is
  * left to a person.
  */
-export function routeOf(event: Event, agents: readonly Declared[]): Route {
-  const fitting = claimsOf(event, agents).filter(({ asks }) => asks !== null);
+export function routeEvent(event: Event, agents: readonly Declared[]): Route {
+  const fitting = matchAgents(event, agents).filter(({ asks }) => asks !== null);
   const most = Math.max(...fitting.map(({ asks }) => asks ?? 0));
   const [first, ...others] = fitting.filter(({ asks }) => asks === most);
   if (!first) return { agent: null, because: `no agent declares ${describeRoutedEvent(event)}` };
@@ -32,7 +32,7 @@ export function routeOf(event: Event, agents: readonly Declared[]): Route {
 }
 
 /** Returns each agent's match result, to explain the routing. */
-export const claimsOf = (event: Event, agents: readonly Declared[]): readonly Claim[] =>
+export const matchAgents = (event: Event, agents: readonly Declared[]): readonly Claim[] =>
   agents.map(({ name, triggers = [] }) => {
     const best = triggers.filter((trigger) => whyNot(trigger, event) === null).sort((a, b) => countConditions(b) - countConditions(a))[0];
     if (best) return { agent: name, asks: countConditions(best), why: `it declares ${describeTrigger(best)}` };

@@ -45,7 +45,7 @@ export const gap = (reason: string, { at, source }: Seen): Gap => ({ known: fals
 /**
  * Returns a reading's value, or `null` if it is unknown. Use it only where unknown and false lead to the same message.
  */
-export const factOf = <T>(reading: Reading<T>): T | null => (reading.known ? reading.value : null);
+export const getValueOrNull = <T>(reading: Reading<T>): T | null => (reading.known ? reading.value : null);
 
 /** Transforms a known reading's value. An unknown reading is returned unchanged. */
 export function mapReading<A, B>(reading: Reading<A>, draw: (value: A) => B): Reading<B> {

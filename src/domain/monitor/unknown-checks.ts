@@ -69,7 +69,7 @@ export function trackUnknownChecks(
       everComplete: history.everComplete || isWhole(check),
       outage,
     };
-    if (outage && outage.samples >= graceOf(definition))
+    if (outage && outage.samples >= getGraceSamples(definition))
       violations.push(toViolation({ definition, check }, outage.since, input));
   }
   return { histories, violations };
@@ -80,12 +80,12 @@ interface DefinedCheck {
   readonly check: Check;
 }
 
-const graceOf = ({ optional }: CheckDefinition): number => (optional ? OPTIONAL_GRACE_SAMPLES : CORE_GRACE_SAMPLES);
+const getGraceSamples = ({ optional }: CheckDefinition): number => (optional ? OPTIONAL_GRACE_SAMPLES : CORE_GRACE_SAMPLES);
 
 function nextOutage(history: CheckHistory, defined: DefinedCheck, input: UnknownChecksInput): CheckHistory['outage'] {
   const { outage } = history;
   if (isWhole(defined.check) || isCoverageGap(history, defined)) return null;
-  const isReported = outage !== null && outage.samples >= graceOf(defined.definition);
+  const isReported = outage !== null && outage.samples >= getGraceSamples(defined.definition);
   // An overloaded machine says nothing about the source, and `status` reports the overload.
   if (isReported || defined.check.late) return outage;
   if (isExplained(defined.check, input)) return null;

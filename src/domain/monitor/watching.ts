@@ -63,7 +63,7 @@ export function advance(
     knownRuns: nextKnownRuns(state, { checks: fresh, repeated }),
     toldAt: Object.fromEntries(told),
   };
-  return { state: next, findings: findingsOf(next, sampling) };
+  return { state: next, findings: buildFindings(next, sampling) };
 }
 
 /** Lists what was broken when it was last checked, including violations that are still within their grace period. */
@@ -78,7 +78,7 @@ interface Said {
 
 function nextTracks(state: WatchState, { checks, repeated }: Said, sampling: Sampling): Record<string, Track> {
   const byInvariant = new Map(checks.map((check) => [check.invariant, check]));
-  const broken = new Map(checks.flatMap((check) => brokenOf(check, sampling.subject)));
+  const broken = new Map(checks.flatMap((check) => listFailures(check, sampling.subject)));
   const kept = Object.entries(state.tracks).flatMap(([id, track]): [string, Track][] => {
     if (repeated.has(track.violation.invariant)) return [[id, track]];
     const now = broken.get(id);
@@ -96,7 +96,7 @@ interface BrokenNow extends Broken {
   readonly fingerprint: string;
 }
 
-function brokenOf(check: Check, subject: string): [string, BrokenNow][] {
+function listFailures(check: Check, subject: string): [string, BrokenNow][] {
   if (!check.known) return [];
   return check.broken.map((broken) => {
     const id = fingerprint(subject, check.invariant, broken.target);
@@ -125,7 +125,7 @@ function nextKnownRuns({ knownRuns }: WatchState, { checks, repeated }: Said): R
   ]);
 }
 
-function findingsOf({ tracks, knownRuns }: WatchState, { clearSamples }: Sampling): Findings {
+function buildFindings({ tracks, knownRuns }: WatchState, { clearSamples }: Sampling): Findings {
   const all = Object.values(tracks);
   const active = all.filter((track) => track.filed && track.bad > 0);
   const suspect = all.filter((track) => !track.filed || track.bad === 0);

@@ -1,5 +1,5 @@
 import type { Basis, BasisFact, Proposal, Step, StepPolicyDecision } from '../approval/proposal.js';
-import { confidenceOf } from '../diagnosis/board.js';
+import { getConfidence } from '../diagnosis/board.js';
 import { causeName } from '../diagnosis/cause.js';
 import type { Evidence } from '../diagnosis/evidence.js';
 import type { Hypothesis } from '../diagnosis/hypothesis.js';
@@ -71,7 +71,7 @@ function why({ proposal, board, evidence }: Case): string[] {
 }
 
 const believed = (h: Hypothesis): string =>
-  `${h.id} ${causeName(h.cause)} (${confidenceOf(h).toFixed(2)}): ${h.because}${h.against.length > 0 ? `; against it ${h.against.join(' ')}` : ''}`;
+  `${h.id} ${causeName(h.cause)} (${getConfidence(h).toFixed(2)}): ${h.because}${h.against.length > 0 ? `; against it ${h.against.join(' ')}` : ''}`;
 
 /** Formats a refuted hypothesis. The reason is in its evidence, which `e N` displays. */
 const ruledOut = ({ id, cause, against }: Hypothesis): string => `${id} ${causeName(cause)} (${against.join(' ')})`;

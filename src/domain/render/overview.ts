@@ -1,6 +1,6 @@
 import { reportSections } from '../agents/agent-report.js';
 import { describeRequiredApprovers } from '../approval/approval.js';
-import { confidenceOf, leading } from '../diagnosis/board.js';
+import { getConfidence, leading } from '../diagnosis/board.js';
 import { causeName } from '../diagnosis/cause.js';
 import type { Evidence } from '../diagnosis/evidence.js';
 import type { Hypothesis } from '../diagnosis/hypothesis.js';
@@ -91,7 +91,7 @@ function cause({ board, trail, phase }: Ticket, now?: Instant): readonly string[
   ];
 }
 
-const believed = (h: Hypothesis): string => `${causeName(h.cause)} (${confidenceOf(h).toFixed(2)})`;
+const believed = (h: Hypothesis): string => `${causeName(h.cause)} (${getConfidence(h).toFixed(2)})`;
 
 /** Returns the evidence for the leading hypothesis, or else the latest queries. */
 function evidence({ board, evidence: all, symptomLog }: Ticket): readonly Evidence[] {

@@ -70,11 +70,11 @@ function maskForms(text: string): Redacted {
 
 /** Returns all encodings of the known values, longest first, so that none is left partly masked. */
 function spellings(known: readonly string[]): string[] {
-  const all = known.filter((value) => value.length >= MIN_SECRET_LENGTH).flatMap(spellingsOf);
+  const all = known.filter((value) => value.length >= MIN_SECRET_LENGTH).flatMap(listEncodings);
   return [...new Set(all)].filter((value) => !MASK.includes(value)).sort((a, b) => b.length - a.length);
 }
 
-function spellingsOf(value: string): string[] {
+function listEncodings(value: string): string[] {
   const bytes = Buffer.from(value);
   const base64 = bytes.toString('base64').replace(/=+$/, '');
   return [value, base64, encodeURIComponent(bytes.toString()), JSON.stringify(value).slice(1, -1)];

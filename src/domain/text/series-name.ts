@@ -1,7 +1,7 @@
 type Labels = Readonly<Record<string, string>>;
 
 /** `{service="shop",code="500"}`, as Prometheus and Loki write them. */
-export const labelsOf = (labels: Labels): string =>
+export const formatSeriesLabels = (labels: Labels): string =>
   `{${Object.entries(labels)
     .map(([name, value]) => `${name}="${value}"`)
     .join(',')}}`;
@@ -11,5 +11,5 @@ export const labelsOf = (labels: Labels): string =>
  * if there is neither.
  */
 export function seriesName({ __name__: name = '', ...labels }: Labels, nameless: string): string {
-  return Object.keys(labels).length > 0 ? `${name}${labelsOf(labels)}` : name || nameless;
+  return Object.keys(labels).length > 0 ? `${name}${formatSeriesLabels(labels)}` : name || nameless;
 }

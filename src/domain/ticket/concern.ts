@@ -24,6 +24,6 @@ export const isAbout = ({ targets }: Pick<Concern, 'targets'>, { target, severit
 export const mayBeHarm = ({ before }: Concern, { fingerprint }: Violation): boolean => !before.includes(fingerprint);
 
 /** Returns the declared targets of all of a ticket's violations, including cleared ones. */
-export const targetsOf = (ticket: Pick<Ticket, 'violations' | 'cleared'>): readonly Target[] => [
+export const listTicketTargets = (ticket: Pick<Ticket, 'violations' | 'cleared'>): readonly Target[] => [
   ...new Set(everyViolation(ticket).flatMap(({ target }) => target ?? [])),
 ];

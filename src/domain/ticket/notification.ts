@@ -52,7 +52,7 @@ const KIND_LABELS: Readonly<Record<NotificationKind, string>> = {
 const TITLE_CHARACTERS = 200;
 
 /** `tikv/1 needs you: #2 start-store tikv-2` */
-export function titleOf({ kind, ticket, text }: Pick<Notification, 'kind' | 'ticket' | 'text'>): string {
+export function formatNotificationTitle({ kind, ticket, text }: Pick<Notification, 'kind' | 'ticket' | 'text'>): string {
   const who = ticket === null ? KIND_LABELS[kind] : `${ticket} ${KIND_LABELS[kind]}`;
   const first = firstLine(text).replace(/^#+ /, '').trim();
   // A handoff summary already starts with the ticket ID.
@@ -71,7 +71,7 @@ export function beyondTitle({ title, text }: Pick<Notification, 'title' | 'text'
 }
 
 /** Returns the suggested command. It opens the approval card if a decision is pending. */
-export function nextOf({ kind, ticket }: Pick<Notification, 'kind' | 'ticket'>): string {
+export function getSuggestedCommand({ kind, ticket }: Pick<Notification, 'kind' | 'ticket'>): string {
   if (kind === 'trouble') return './medic doctor';
   if (ticket === null) return './medic budget';
   return `./medic ${kind === 'needs-you' ? 'decide' : 'show'} ${ticket}`;

@@ -19,7 +19,7 @@ export function basisOfStep(basis: Basis, number: number): Basis {
  * the fault that they repair is gone. The remainder needs a new ID, because its steps are renumbered from 1 and the
  * host's journal identifies a step by plan ID and number.
  */
-export function restOf(pending: Pending, { done, id }: { readonly done: number; readonly id: ProposalId }): Pending {
+export function getRemainingPlan(pending: Pending, { done, id }: { readonly done: number; readonly id: ProposalId }): Pending {
   if (done === 0) return pending;
   const { proposal, drafts, basis, steps, ran = 0 } = pending;
   const left = proposal.steps.slice(done);

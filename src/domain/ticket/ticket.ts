@@ -268,7 +268,7 @@ export const beganAt = ({ violations, cleared, openedAt }: Ticket): Instant =>
  * Returns the target of a ticket's violations, for search attributes and the dispatcher. Returns `null` if none has a
  * target.
  */
-export const targetOf = (ticket: Ticket): string | null =>
+export const getTicketTarget = (ticket: Ticket): string | null =>
   everyViolation(ticket).find(({ target }) => target !== null)?.target ?? null;
 
 /**

@@ -198,15 +198,15 @@ const isOneOfMany = ({ events }: Timeline, { type }: TimelineEventData): boolean
 
 function newest(events: readonly TimelineEvent[]): readonly TimelineEvent[] {
   let from = Math.max(0, events.length - MAX_TIMELINE_EVENTS);
-  let excess = events.slice(from).reduce((sum, event) => sum + lengthOf(event), -MAX_CHARACTERS);
-  for (; excess > 0 && from < events.length - 1; from += 1) excess -= lengthOf(events[from] as TimelineEvent);
+  let excess = events.slice(from).reduce((sum, event) => sum + getJsonLength(event), -MAX_CHARACTERS);
+  for (; excess > 0 && from < events.length - 1; from += 1) excess -= getJsonLength(events[from] as TimelineEvent);
   return from === 0 ? events : events.slice(from);
 }
 
 const lengths = new WeakMap<TimelineEvent, number>();
 
 /** Returns an event's JSON length. It is cached, because events never change. */
-function lengthOf(event: TimelineEvent): number {
+function getJsonLength(event: TimelineEvent): number {
   const known = lengths.get(event) ?? JSON.stringify(event).length;
   lengths.set(event, known);
   return known;

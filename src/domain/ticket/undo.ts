@@ -12,18 +12,18 @@ export function noteApplied(
   const isKnown = permits.some(({ proposal }) => proposal.id === id);
   return {
     applied: [...applied, { ...step, ran: { proposal: id, step: number, at } }],
-    permits: isKnown ? permits : [...permits, permitOf(permit)],
+    permits: isKnown ? permits : [...permits, pickAuthorization(permit)],
   };
 }
 
 /** Copies only the authorisation fields, because a pending proposal contains far more. */
-const permitOf = ({ proposal: { id, number, cause }, basis, rate, approvedBy, approvals, run }: Permit): Permit => ({
+const pickAuthorization = ({ proposal: { id, number, cause }, basis, rate, approvedBy, approvals, run }: Permit): Permit => ({
   proposal: { id, number, cause },
   ...{ basis, rate, approvedBy, approvals, run },
 });
 
 /** Builds the step that rolls back an applied step. */
-export const inverseOf = (
+export const buildRollbackStep = (
   { action, target, timeoutMs }: Step,
   { describe, call }: Extract<Inverse, { kind: 'restore' }>,
 ): Step => ({
@@ -56,7 +56,7 @@ export function whyUndoing({ trail }: Pick<Ticket, 'trail'>): string {
  * Lists the calls for manually rolling back the steps in effect, last step first. Returns an empty string if there are
  * none.
  */
-export const remainderOf = (applied: readonly Applied[]): string =>
+export const formatManualRollback = (applied: readonly Applied[]): string =>
   applied
     .filter(({ inverse }) => inverse.kind !== 'none')
     .map(({ describe, inverse }) =>

@@ -5,14 +5,14 @@ import type { HostSettings } from '../../subject/settings.js';
  * Converts the hosts in medic.yaml into an Ansible inventory with the same connection settings. Hosts without a
  * transport are omitted.
  */
-export function inventoryOf(hosts: readonly HostSettings[]): string {
+export function buildAnsibleInventory(hosts: readonly HostSettings[]): string {
   const reached = hosts.filter(({ transport }) => transport !== 'none');
-  return stringify({ all: { hosts: Object.fromEntries(reached.map((host) => [host.name, variablesOf(host)])) } });
+  return stringify({ all: { hosts: Object.fromEntries(reached.map((host) => [host.name, buildHostVariables(host)])) } });
 }
 
 type Variables = Record<string, string | number | boolean>;
 
-function variablesOf({ address, transport, ssh = {}, sudo }: HostSettings): Variables {
+function buildHostVariables({ address, transport, ssh = {}, sudo }: HostSettings): Variables {
   const become: Variables = sudo ? { ansible_become: true } : {};
   // Use the Python that runs Ansible, as Ansible itself does for localhost.
   if (transport === 'local')

@@ -62,7 +62,7 @@ class PlayReader {
   plays(file: string): void {
     const plays = this.#parse(file);
     if (!Array.isArray(plays) || plays.length === 0) return this.#refuse({ file }, 'it is no list of plays');
-    for (const play of plays.map(fieldsOf)) {
+    for (const play of plays.map(asRecord)) {
       const imported = named(play, ['import_playbook']);
       if (imported) this.plays(this.#beside({ file }, imported.value));
       else this.#play(play, { file });
@@ -84,24 +84,24 @@ class PlayReader {
     if (play.vars_prompt !== undefined) this.#refuse(at, 'a play in it asks somebody (`vars_prompt`)');
     this.#staysThere(play, at, 'a play');
     for (const name of [play.vars_files ?? []].flat()) this.#beside(at, name);
-    for (const role of listOf(play.roles)) this.#role(typeof role === 'string' ? role : roleNameOf(fieldsOf(role)), at);
-    for (const list of TASK_LISTS) this.#tasks(listOf(play[list]), at);
+    for (const role of asArray(play.roles)) this.#role(typeof role === 'string' ? role : getRoleName(asRecord(role)), at);
+    for (const list of TASK_LISTS) this.#tasks(asArray(play[list]), at);
   }
 
   #tasks(list: readonly unknown[], at: Place): void {
-    for (const task of list.map(fieldsOf)) this.#task(task, at);
+    for (const task of list.map(asRecord)) this.#task(task, at);
   }
 
   #task(task: Fields, at: Place): void {
     const name = typeof task.name === 'string' ? task.name : 'a task';
     this.#staysThere(task, at, name);
-    const parts = BLOCKS.flatMap((key) => listOf(task[key]));
+    const parts = BLOCKS.flatMap((key) => asArray(task[key]));
     if (parts.length > 0) return this.#tasks(parts, at);
     const files = named(task, INCLUDED_TASKS);
-    if (files) return this.#taskFile(this.#beside(at, fileOf(files.value), 'tasks'), at);
+    if (files) return this.#taskFile(this.#beside(at, getIncludedFile(files.value), 'tasks'), at);
     const role = named(task, INCLUDED_ROLES);
-    if (role) return this.#role(roleNameOf(fieldsOf(role.value)), at, fieldsOf(role.value));
-    const used = moduleOf(task);
+    if (role) return this.#role(getRoleName(asRecord(role.value)), at, asRecord(role.value));
+    const used = getModuleCall(task);
     if (!used) return this.#refuse(at, `${name} names no module`);
     this.#judge(used, { task, at, name });
     this.tasks.push({ name, module: used.module });
@@ -129,12 +129,12 @@ class PlayReader {
     { task, at, name }: { readonly task: Fields; readonly at: Place; readonly name: string },
   ) {
     if (module === 'reboot') this.#refuse(at, `${name} takes the whole host away`);
-    const given = { ...fieldsOf(task.args), ...fieldsOf(args) };
+    const given = { ...asRecord(task.args), ...asRecord(args) };
     const source = String(given.src ?? given.file ?? given.dir ?? '');
     if (READS_HERE.includes(module) && !isTrue(given.remote_src) && leavesFolder(source))
       this.#refuse(at, `${name} reads ${source}, which does not lie in ${this.#project.folder}`);
     if (!COMMANDS.includes(module)) return;
-    const command = typeof args === 'string' ? args : String(given.cmd ?? listOf(given.argv).join(' '));
+    const command = typeof args === 'string' ? args : String(given.cmd ?? asArray(given.argv).join(' '));
     const found = classify({ kind: 'shell', host: 'host', command: command.replace(/\{\{.*?\}\}/gs, 'x') }, NO_SUBJECT);
     if (found.worst.kind === 'forbidden') this.#refuse(at, `${name}: ${found.worst.reason}`, 'MEDIC_POLICY_FORBIDDEN');
   }
@@ -152,15 +152,15 @@ class PlayReader {
       );
     const place = (file: string): Place => ({ file, role });
     for (const meta of this.#existing(`${role}/meta/main`))
-      for (const needed of listOf(fieldsOf(this.#parse(meta)).dependencies))
-        this.#role(typeof needed === 'string' ? needed : roleNameOf(fieldsOf(needed)), place(meta));
+      for (const needed of asArray(asRecord(this.#parse(meta)).dependencies))
+        this.#role(typeof needed === 'string' ? needed : getRoleName(asRecord(needed)), place(meta));
     for (const file of files) this.#taskFile(file, place(file));
   }
 
   #taskFile(file: string, at: Place): void {
     if (this.#read.has(file)) return;
     this.#read.add(file);
-    this.#tasks(listOf(this.#parse(file)), { ...at, file });
+    this.#tasks(asArray(this.#parse(file)), { ...at, file });
   }
 
   #existing = (path: string): string[] =>
@@ -203,7 +203,7 @@ interface Used {
   readonly args: unknown;
 }
 
-function moduleOf(task: Fields): Used | null {
+function getModuleCall(task: Fields): Used | null {
   if (typeof task.action === 'string') {
     const [name = '', ...args] = task.action.split(' ');
     return { module: getShortName(name), args: args.join(' ') };
@@ -220,11 +220,11 @@ function named(of: Fields, names: readonly string[]): { readonly value: unknown 
 /** Checks whether a value is true by Ansible's rules for booleans. */
 const isTrue = (value: unknown): boolean => /^(true|yes|on)$/i.test(String(value));
 
-const fileOf = (value: unknown): unknown => (typeof value === 'string' ? value.split(' ')[0] : fieldsOf(value).file);
+const getIncludedFile = (value: unknown): unknown => (typeof value === 'string' ? value.split(' ')[0] : asRecord(value).file);
 
-const roleNameOf = (role: Fields): unknown => role.role ?? role.name;
+const getRoleName = (role: Fields): unknown => role.role ?? role.name;
 
-const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
+const asArray = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 
-const fieldsOf = (value: unknown): Fields =>
+const asRecord = (value: unknown): Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Fields) : {};

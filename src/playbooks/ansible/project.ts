@@ -48,13 +48,13 @@ export async function readProject(folder: string): Promise<Project> {
     }
   };
   await read(folder);
-  return { folder, files, scripts, sha256: hashOf(files, scripts) };
+  return { folder, files, scripts, sha256: hashProject(files, scripts) };
 }
 
 const isScript = (mode: number, content: Buffer): boolean =>
   (mode & 0o100) !== 0 && content.toString('latin1', 0, 2) === '#!';
 
-function hashOf(files: ReadonlyMap<string, Buffer>, scripts: ReadonlySet<string>): string {
+function hashProject(files: ReadonlyMap<string, Buffer>, scripts: ReadonlySet<string>): string {
   const hash = createHash('sha256');
   for (const [name, content] of files)
     hash.update(`${JSON.stringify(name)} ${createHash('sha256').update(content).digest('hex')}\n`);

@@ -4,7 +4,7 @@ import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, posix, relative, sep } from 'node:path';
 import { quote } from '../../host/quote.js';
 import type { HostSettings } from '../../subject/settings.js';
-import { inventoryOf } from './inventory.js';
+import { buildAnsibleInventory } from './inventory.js';
 import type { Project } from './project.js';
 import { REQUIRE_HOST_PLUGIN } from './require-host.js';
 import { settingsWithin } from './settings.js';
@@ -49,7 +49,7 @@ export async function makeReady(
     ...project.files,
     ['ansible.cfg', settings],
     [REQUIRE_HOST_PLUGIN.path, REQUIRE_HOST_PLUGIN.source],
-    ...(own ? [] : [['medic-hosts.yaml', inventoryOf(hosts)] as const]),
+    ...(own ? [] : [['medic-hosts.yaml', buildAnsibleInventory(hosts)] as const]),
   ]);
   const place = await keep(made, project.scripts, folder);
   const file = relative(project.folder, play).split(sep).join(posix.sep);

@@ -12,7 +12,7 @@ const COUNTS =
  * Checks that an awk program only computes and prints: it writes no file, starts no program, and its loops terminate.
  */
 export function awkReads(program: string): Finding {
-  const code = codeOf(program);
+  const code = stripLiterals(program);
   if (code === null || REACHES_OUT.test(code) || redirects(code)) return 'unknown';
   return ends(code) && !/%[-+ 0#]*\d{5}/.test(program) ? 'reads' : { ask: 'its program may not end' };
 }
@@ -24,7 +24,7 @@ const WORD = /^[A-Za-z_]\w*/;
 const BEFORE_EXPRESSION = /^(print|printf|return|in|else|exit|delete)$/;
 
 /** Returns the program with its strings and regular expressions emptied, or `null` if a slash is ambiguous. */
-function codeOf(program: string): string | null {
+function stripLiterals(program: string): string | null {
   let code = '';
   let last = '';
   const opened: string[] = [];

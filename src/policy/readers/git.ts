@@ -1,5 +1,5 @@
 import type { CommandClassifier } from '../row.js';
-import { opennessOf } from '../rows/secret-places.js';
+import { getPathAccess } from '../rows/secret-places.js';
 import { literal } from '../shell/words.js';
 import { type Finding, type Reader, buildSubcommandClassifiers } from './reader.js';
 
@@ -13,7 +13,7 @@ export const SOURCE_HOST = 'source';
 function inRepository(text: string): Finding {
   const path = text.replace(/^[^:]*:/, '');
   if (/^\/|(^|\/)\.\.(\/|$)/.test(text) || /^\/|(^|\/)\.\.(\/|$)/.test(path)) return 'unknown';
-  return opennessOf(literal(`/source/${path}`)) === 'open' ? 'reads' : { ask: `${path} may hold secrets` };
+  return getPathAccess(literal(`/source/${path}`)) === 'open' ? 'reads' : { ask: `${path} may hold secrets` };
 }
 
 /** Excludes `%G`, which runs an external program to verify signatures. */

@@ -1,7 +1,7 @@
 import { type Inventory, isKnownHost } from '../inventory.js';
 import { type Argv, type CommandClass, type CommandClassifier, query, READ, type Word } from '../row.js';
 import { EVERYTHING_BELOW } from '../rows/paths.js';
-import { opennessOf } from '../rows/secret-places.js';
+import { getPathAccess } from '../rows/secret-places.js';
 import { type Given, isOneWord, type OptionSpec, type Options, readOptions } from '../shell/options.js';
 import { isLiteral, literal } from '../shell/words.js';
 
@@ -84,7 +84,7 @@ export const buildProgramClassifiers = (readers: Readonly<Record<string, Reader>
  * @returns `null` if the command is not known to be read-only.
  */
 export function classifyReader({ words, folder }: Argv, reader: Reader, inventory: Inventory): CommandClass | null {
-  const options = readOptions(words.slice(1), specOf(reader));
+  const options = readOptions(words.slice(1), toOptionSpec(reader));
   if (!options) return reader.harmless && !words.every(isLiteral) ? READ : null;
   const findings = [
     ...checkValues(options, reader, inventory),
@@ -110,7 +110,7 @@ const TOO_LONG = `it takes longer than ${LONGEST_SECONDS} s`;
 const specs = new WeakMap<Reader, OptionSpec>();
 
 /** Converts a reader into an option specification for the parser, and caches it. */
-function specOf(reader: Reader): OptionSpec {
+function toOptionSpec(reader: Reader): OptionSpec {
   const known = specs.get(reader);
   if (known) return known;
   const { values = {}, order = 'mixed', flags = '', longs = [], endless = [] } = reader;
@@ -206,7 +206,7 @@ function check(given: Word, kind: Argument, inventory: Inventory): Finding {
 }
 
 function checkFile(word: Word): Finding {
-  const openness = opennessOf(word);
+  const openness = getPathAccess(word);
   if (openness === 'open') return 'reads';
   return openness === 'secret' ? { ask: `${word.text} may hold secrets, or not end` } : 'unknown';
 }

@@ -90,10 +90,10 @@ const CURL = {
 
 function readCurl({ words }: Argv): Sent | null {
   const options = readOptions(words.slice(1), CURL);
-  const urls = [...(options?.operands ?? []), ...valuesOf(options?.given ?? [], ['url']).map(literal)];
+  const urls = [...(options?.operands ?? []), ...getOptionValues(options?.given ?? [], ['url']).map(literal)];
   const [url, second] = urls;
   if (!options || !url || second || !isLiteral(url) || !options.given.every(isHarmless)) return null;
-  const data = valuesOf(options.given, ['d', 'data', 'data-raw', 'data-urlencode']);
+  const data = getOptionValues(options.given, ['d', 'data', 'data-raw', 'data-urlencode']);
   const asks = options.given.some(({ name }) => /^(G|get|I|head)$/.test(name));
   const method = last(options.given, ['X', 'request']) ?? (data.length === 0 || asks ? 'GET' : 'POST');
   const more = asks && data.length > 0 ? `${url.text.includes('?') ? '&' : '?'}${data.map(encodeURI).join('&')}` : '';
@@ -129,8 +129,8 @@ function toSent({ url, method, body }: { url: string; method: string; body: stri
 
 const isMethod = (text: string): text is HttpCall['method'] => /^(GET|POST|PUT|DELETE)$/.test(text);
 
-const valuesOf = (given: readonly Given[], names: readonly string[]): readonly string[] =>
+const getOptionValues = (given: readonly Given[], names: readonly string[]): readonly string[] =>
   given.flatMap(({ name, value }) => (value !== null && names.includes(name) ? [value] : []));
 
 const last = (given: readonly Given[], names: readonly string[]): string | null =>
-  valuesOf(given, names).at(-1) ?? null;
+  getOptionValues(given, names).at(-1) ?? null;

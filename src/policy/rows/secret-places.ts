@@ -71,12 +71,12 @@ export type Openness = 'open' | 'secret' | 'unknown';
  * Determines whether a query may read this path. The path must be absolute, because the working directory is not part
  * of the command. It must also be unable to match any restricted path.
  */
-export function opennessOf(word: Word): Openness {
+export function getPathAccess(word: Word): Openness {
   if (word.pipe || word.text === '-' || ALIASES[word.text] === '-') return 'open';
   if (word.dynamic || !word.text.startsWith('/')) return 'unknown';
   const path = normalise(word.text);
   const segments = path.slice(1).split('/');
-  const names = segments.map((segment) => (word.multi ? matcherOf(segment) : (name: string) => name === segment));
+  const names = segments.map((segment) => (word.multi ? createGlobMatcher(segment) : (name: string) => name === segment));
   const tree = segments.indexOf(EVERYTHING_BELOW);
   if (isClosed(tree < 0 ? names : names.slice(0, tree)) || segments.some((segment) => SECRET.test(segment)))
     return 'secret';
@@ -93,7 +93,7 @@ type Matches = (name: string) => boolean;
 const isClosed = (names: readonly Matches[]): boolean =>
   CLOSED.some((closed) => closed.every((name, at) => (name === '*' ? at in names : names[at]?.(name))));
 
-export const isReadable = (word: Word): boolean => opennessOf(word) === 'open';
+export const isReadable = (word: Word): boolean => getPathAccess(word) === 'open';
 
 const never: Matches = () => false;
 
@@ -111,7 +111,7 @@ function isOpenTree(path: string, last: Matches): boolean {
  * Returns a function that tests whether a glob could match a name. Character classes and extended globs are assumed to
  * match anything.
  */
-function matcherOf(segment: string): Matches {
+function createGlobMatcher(segment: string): Matches {
   const rough = segment.replace(/(\[|[@+!?*]\().*$/s, '*');
   const source = rough
     .replace(/[.+^${}()|\\\]]/g, String.raw`\$&`)

@@ -1,5 +1,5 @@
 import type { Argv, Word } from '../row.js';
-import { programOf } from '../shell/carriers.js';
+import { getProgramName } from '../shell/carriers.js';
 import { isLiteral, literal } from '../shell/words.js';
 import { fixedPart, isWithin, normalise } from './paths.js';
 
@@ -28,7 +28,7 @@ export type Depth = 'named' | 'below';
  * word of every program, so it also finds a path inside an argument (`python3 -c "open('/home/m/.medic/journal')"`).
  */
 export function touchesSelf(argv: Argv, scope: SelfScope, depth: Depth): string | null {
-  const program = programOf(argv.words);
+  const program = getProgramName(argv.words);
   if (scope.programs.includes(program)) return `\`${program}\` is Medic's own program`;
   const words = [...argv.words, ...argv.writes.map(literal), ...argv.reads.map(literal)];
   return touchedPath(words, scope, depth) ?? touchedEndpoint(words, scope) ?? touchedProcess(argv, scope);
@@ -120,7 +120,7 @@ function splitEndpoint(endpoint: string): [string, string] {
  * Checks whether `kill` targets one of Medic's processes by PID, by group (`-PID`) or by signalling everything (`-1`).
  */
 function touchedProcess({ words }: Argv, { pids }: SelfScope): string | null {
-  if (programOf(words) !== 'kill') return null;
+  if (getProgramName(words) !== 'kill') return null;
   const targets = words.slice(1).filter((word, at) => at > 0 || !/^-/.test(word.text));
   if (targets.some((word) => word.text === '-1')) return 'it signals every process, and so Medic';
   const hit = targets.find((word) => pids.includes(Math.abs(Number(word.text))));

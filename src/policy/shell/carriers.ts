@@ -8,13 +8,13 @@ import { ANYTHING, isLiteral, literal } from './words.js';
 
 /** Determines what `words` would start. `shell` is the dialect in which `eval` and `trap` scripts are parsed. */
 export function carriedBy(words: readonly Word[], shell: Shell): Carried {
-  const program = programOf(words);
+  const program = getProgramName(words);
   const carrier = Object.hasOwn(CARRIERS, program) ? CARRIERS[program] : undefined;
   return carrier ? carrier(words.slice(1), shell) : { kind: 'nothing' };
 }
 
 /** The program's name without its folder. */
-export const programOf = (words: readonly Word[]): string => words[0]?.text.replace(/^.*\//s, '') ?? '';
+export const getProgramName = (words: readonly Word[]): string => words[0]?.text.replace(/^.*\//s, '') ?? '';
 
 type Carrier = (args: readonly Word[], shell: Shell) => Carried;
 

@@ -14,7 +14,7 @@ export function mayNotEnd(node: bash.SyntaxNode): string | null {
     case 'While':
       return readsEachLine(node) ? null : `nothing says that \`${node.kind}\` ends`;
     case 'Word':
-      return wordsOf(node.text) > MAX_WORDS ? `\`${node.text}\` becomes more than ${MAX_WORDS} words` : null;
+      return countExpandedWords(node.text) > MAX_WORDS ? `\`${node.text}\` becomes more than ${MAX_WORDS} words` : null;
     default:
       return null;
   }
@@ -33,7 +33,7 @@ function readsEachLine({ kind, clause }: bash.While): boolean {
 }
 
 /** Counts the words that brace expansion produces. For example, `{1..5}{a,b}` produces ten. */
-function wordsOf(text: string): number {
+function countExpandedWords(text: string): number {
   let words = 1;
   for (const [group] of text.matchAll(/\{[^{}]*(,|\.\.)[^{}]*\}/g)) {
     const [, from, to] = /^\{(-?\d+)\.\.(-?\d+)/.exec(group) ?? [];
@@ -43,7 +43,7 @@ function wordsOf(text: string): number {
 }
 
 /** Returns the iteration count of a loop such as `for i in $(seq 5)`, or `Infinity` if it is decided at run time. */
-export function timesOf({ wordlist }: bash.For): number {
+export function countIterations({ wordlist }: bash.For): number {
   const [only, more] = wordlist ?? [];
   const [, first = '1', last] = /^(?:\$\(|`)\s*seq\s+(?:(\d{1,6})\s+)?(\d{1,6})\s*[)`]$/.exec(only?.text ?? '') ?? [];
   return last === undefined || more ? Number.POSITIVE_INFINITY : Math.max(0, Number(last) - Number(first) + 1);

@@ -14,14 +14,14 @@ export function expand(word: bash.Word, known: Known): readonly string[] | null 
   if (/(^|[=:])~/.test(word.text)) return null;
   let made: readonly string[] = [''];
   for (const part of word.parts ?? [{ type: 'Literal', value: word.value, text: word.text } as bash.LiteralPart]) {
-    const texts = textsOf(part, known);
+    const texts = expandPart(part, known);
     if (!texts || texts.length * made.length > MAX_EXPANSIONS) return null;
     made = made.flatMap((before) => texts.map((text) => before + text));
   }
   return made;
 }
 
-function textsOf(part: bash.WordPart, known: Known): readonly string[] | null {
+function expandPart(part: bash.WordPart, known: Known): readonly string[] | null {
   switch (part.type) {
     case 'SingleQuoted':
     case 'AnsiCQuoted':
@@ -30,7 +30,7 @@ function textsOf(part: bash.WordPart, known: Known): readonly string[] | null {
       // Text around an expansion could combine with it to form a glob.
       return /[*?[\]]/.test(part.text) ? null : [part.value];
     case 'DoubleQuoted': {
-      const texts = part.parts.map((inner) => (inner.type === 'Literal' ? [inner.value] : textsOf(inner, known)));
+      const texts = part.parts.map((inner) => (inner.type === 'Literal' ? [inner.value] : expandPart(inner, known)));
       return texts.every((text) => text !== null) ? [texts.flat().join('')] : null;
     }
     case 'SimpleExpansion':
@@ -38,7 +38,7 @@ function textsOf(part: bash.WordPart, known: Known): readonly string[] | null {
     case 'ParameterExpansion':
       return part.prefix || part.index || part.operation ? null : heldBy(part.parameter, known);
     case 'BraceExpansion':
-      return itemsOf(part.text.slice(1, -1));
+      return expandBraces(part.text.slice(1, -1));
     default:
       return null;
   }
@@ -50,7 +50,7 @@ function heldBy(name: string, known: Known): readonly string[] | null {
 }
 
 /** Expands `a,b` and `0..3`. Nested, zero-padded and stepped forms are left to bash. */
-function itemsOf(inner: string): readonly string[] | null {
+function expandBraces(inner: string): readonly string[] | null {
   const [, from, to] = /^(0|[1-9]\d{0,5})\.\.(0|[1-9]\d{0,5})$/.exec(inner) ?? [];
   if (from !== undefined && to !== undefined) return numbersBetween(Number(from), Number(to));
   const items = inner.split(',');

@@ -9,7 +9,7 @@ import { isProcesses, readWord } from './words.js';
  *
  * @param script - The whole script, because a variable can be changed from anywhere (`trap 'i=3' DEBUG`).
  */
-export function roundsOf(loop: bash.For, script: bash.SyntaxNode, known: Known): readonly Known[] | null {
+export function listLoopIterations(loop: bash.For, script: bash.SyntaxNode, known: Known): readonly Known[] | null {
   const name = loop.name.value;
   // Upper-case names may be special shell variables, such as RANDOM.
   if (!loop.wordlist?.length || !/^[a-z][a-z0-9_]*$/.test(name)) return null;
@@ -23,7 +23,7 @@ export function roundsOf(loop: bash.For, script: bash.SyntaxNode, known: Known):
  * Returns the glob or process search that a loop iterates over, as in `for f in /var/log/*.log` or `for p in $(pgrep
  * tikv-server)`. Each file is a single word wherever the variable is quoted. Returns `null` for any other loop.
  */
-export function patternOf(loop: bash.For, script: bash.SyntaxNode): string | null {
+export function getLoopPattern(loop: bash.For, script: bash.SyntaxNode): string | null {
   const [only, more] = loop.wordlist ?? [];
   if (!only || more || some(script, (node) => changes(node, loop.name.value))) return null;
   if (isProcesses(only.text)) return only.text;

@@ -4,17 +4,17 @@ import type { Argv, Word } from '../row.js';
 import { checkArithmetic } from './arithmetic.js';
 import { checkBuiltin } from './builtins.js';
 import type { Run } from './carried.js';
-import { carriedBy, programOf } from './carriers.js';
+import { carriedBy, getProgramName } from './carriers.js';
 import { checkConstruct } from './constructs.js';
 import { checkDialect, type Shell } from './dialect.js';
-import { mayNotEnd, timesOf } from './endless.js';
+import { mayNotEnd, countIterations } from './endless.js';
 import { ownVariables, findRevealedVariable } from './environment.js';
 import { expand, type Known, MAX_EXPANSIONS } from './expand.js';
 import { folderBehind } from './folder.js';
-import { patternOf, roundsOf } from './rounds.js';
+import { getLoopPattern, listLoopIterations } from './rounds.js';
 import { checkText, type Refusal } from './text.js';
 import { checkName } from './variables.js';
-import { assignmentText, isLiteral, isProcesses, literal, readWord, sampleOf } from './words.js';
+import { assignmentText, isLiteral, isProcesses, literal, readWord, getSampleValue } from './words.js';
 
 /** An argv with the context gathered during flattening. */
 export interface FlatArgv extends Argv {
@@ -113,9 +113,9 @@ function withinNode(node: bash.SyntaxNode, place: Place): Place {
   if (node.type === 'While' || node.type === 'ArithmeticFor') return { ...place, times: Number.POSITIVE_INFINITY };
   if (node.type === 'AndOr') return { ...place, ...folderBehind(node, place.script) };
   if (node.type !== 'For') return place;
-  const pattern = patternOf(node, place.script);
+  const pattern = getLoopPattern(node, place.script);
   const patterns = pattern === null ? place.patterns : new Map([...place.patterns, [node.name.value, pattern]]);
-  return { ...place, times: place.times * timesOf(node), patterns };
+  return { ...place, times: place.times * countIterations(node), patterns };
 }
 
 function doubt(node: bash.SyntaxNode, { own, times }: Place, out: Flattened): void {
@@ -124,15 +124,15 @@ function doubt(node: bash.SyntaxNode, { own, times }: Place, out: Flattened): vo
     (variable && `${variable} is a variable of the environment, where secrets may stand`) ??
     mayNotEnd(node) ??
     (times === Number.POSITIVE_INFINITY && node.type === 'For' ? 'a loop within a loop may take very long' : null);
-  if (why && !out.doubts.some((known) => known.why === why)) out.doubts.push({ text: textOf(node), why });
+  if (why && !out.doubts.some((known) => known.why === why)) out.doubts.push({ text: getNodeText(node), why });
 }
 
-const textOf = (node: bash.SyntaxNode): string =>
+const getNodeText = (node: bash.SyntaxNode): string =>
   'text' in node ? String(node.text) : node.type === 'While' ? node.kind : 'for';
 
 /** Unrolls a loop if all its iterations are known and there are few enough for a person to review. */
 function writtenOut(loop: bash.For, { isShared, script, known, rounds: times }: Place): readonly Known[] | null {
-  const rounds = isShared ? null : roundsOf(loop, script, known);
+  const rounds = isShared ? null : listLoopIterations(loop, script, known);
   return rounds && times * rounds.length <= MAX_EXPANSIONS ? rounds : null;
 }
 
@@ -187,13 +187,13 @@ function takeArgv(argv: Bare, place: Place, out: Flattened): void {
 }
 
 function refuseArguments({ words, env }: Bare, out: Flattened): void {
-  const builtin = checkBuiltin(programOf(words), words.slice(1));
+  const builtin = checkBuiltin(getProgramName(words), words.slice(1));
   for (const refusal of [builtin, ...env.map(checkName)]) refuse(out, refusal);
 }
 
 function follow(run: Run, carrier: Bare, place: Place, out: Flattened): void {
   const where = run.where ? [...place.where, run.where] : place.where;
-  const isShared = place.isShared || /^(eval|trap)$/.test(programOf(carrier.words));
+  const isShared = place.isShared || /^(eval|trap)$/.test(getProgramName(carrier.words));
   const inner = { ...place, where, isShared, depth: place.depth + 1 };
   if (run.kind === 'script') flattenScript(run.text, { ...inner, shell: run.shell }, out);
   else if (inner.depth > MAX_DEPTH) refuse(out, tooDeep());
@@ -206,7 +206,7 @@ function readArgument(argument: bash.CommandArgument, { known, patterns }: Place
   if (isLiteral(word)) return [word];
   const pattern = /^"\$(\w+|\{\w+\})"$/.test(argument.text) ? patterns.get(word.text.replace(/[${}]/g, '')) : undefined;
   if (pattern !== undefined && !isProcesses(pattern)) return [{ text: pattern, dynamic: false, multi: true }];
-  const sample = sampleOf(withSearches(argument.text, patterns));
+  const sample = getSampleValue(withSearches(argument.text, patterns));
   if (sample !== undefined) return [{ ...word, sample }];
   return expand(argument, known)?.map(literal) ?? [word];
 }
@@ -241,7 +241,7 @@ const isDuplicate = ({ operator, target }: bash.Redirect): boolean =>
 
 const unclear = (words: readonly Word[], why: string): Refusal => ({
   code: 'MEDIC_POLICY_DYNAMIC_COMMAND',
-  reason: `what \`${programOf(words)}\` would run is not certain: ${why}`,
+  reason: `what \`${getProgramName(words)}\` would run is not certain: ${why}`,
 });
 
 const tooDeep = (): Refusal => ({ code: 'MEDIC_POLICY_PARSE', reason: `scripts nested deeper than ${MAX_DEPTH}` });

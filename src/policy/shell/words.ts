@@ -20,7 +20,7 @@ const TILDE = /(^|[=:])~/;
 /** Converts a parsed word into the policy's form: unquoted, with run-time expansions flagged. */
 export function readWord(word: bash.Word): Word {
   const parts = word.parts ?? [];
-  const sample = sampleOf(word.text);
+  const sample = getSampleValue(word.text);
   return {
     ...(sample === undefined ? {} : { sample }),
     text: word.value,
@@ -49,7 +49,7 @@ export const isProcesses = (text: string): boolean => text.replace(PIDS, '') ===
  * Returns an example value for a word whose only expansions are PID lookups and dates. Returns `undefined` for any
  * other word.
  */
-export function sampleOf(text: string): string | undefined {
+export function getSampleValue(text: string): string | undefined {
   const sample = text.replace(PIDS, '1').replace(DATES, '1');
   if (sample === text) return undefined;
   // A quoted word remains one word, whatever it contains.

@@ -6,14 +6,14 @@ import type { ReasonerResult } from '../../domain/diagnosis/next-step.js';
 import type { EvidenceStore } from '../../evidence/store.js';
 import { StaleThinking } from '../model-failure.js';
 import type { Reasoner, ReasonerTools } from '../reasoner.js';
-import { contextOf } from './context.js';
-import { numberOf } from './digest-text.js';
+import { fitConversationContext } from './context.js';
+import { getEvidenceNumber } from './digest-text.js';
 import { type Decided, exchange } from './exchange.js';
 import { promptOfConversation } from './kept-prompt.js';
 import { paidCall } from './paid-call.js';
 import type { PriceTable } from './prices.js';
 import type { Prompt } from './prompt.js';
-import { type RequestSettings, requestOf } from './request.js';
+import { type RequestSettings, buildModelRequest } from './request.js';
 import {
   EMPTY_TRANSCRIPT,
   loadTranscript,
@@ -22,7 +22,7 @@ import {
   type TranscriptTurn,
   withoutThinking,
 } from './transcript.js';
-import { usageOf } from './usage.js';
+import { sumModelUsage } from './usage.js';
 
 export interface ClaudeDeps extends RequestSettings {
   /** Created with `maxRetries: 0` and the per-call timeout. */
@@ -61,7 +61,7 @@ export function createClaude(deps: ClaudeDeps): Reasoner {
 async function reason(deps: ClaudeDeps, digest: ReasonerInput, tools: ReasonerTools): Promise<ReasonerResult> {
   const loaded = await loadTranscript(deps.evidence, digest.transcript);
   const { prompt, transcript } = await resumed(deps, loaded ?? EMPTY_TRANSCRIPT);
-  const context = contextOf(digest, transcript, {
+  const context = fitConversationContext(digest, transcript, {
     contextTokens: deps.contextTokens,
     prefixBytes: Buffer.byteLength(prompt.text),
     reserveTokens: READING_TOKENS + Math.min(deps.maxTokens, deps.contextTokens / 4),
@@ -72,7 +72,7 @@ async function reason(deps: ClaudeDeps, digest: ReasonerInput, tools: ReasonerTo
     prompt: { sha256: prompt.sha256, version: prompt.version },
     turns: [...turns, { turn: digest.turn, ended: decided.step.kind, messages: decided.messages }],
     open: decided.open,
-    seenUpTo: Math.max(transcript.seenUpTo, ...digest.evidence.map(numberOf)),
+    seenUpTo: Math.max(transcript.seenUpTo, ...digest.evidence.map(getEvidenceNumber)),
   };
   const { calls } = tools.attempt;
   return {
@@ -83,7 +83,7 @@ async function reason(deps: ClaudeDeps, digest: ReasonerInput, tools: ReasonerTo
     requestId: calls.at(-1)?.requestId ?? null,
     promptSha: prompt.sha256,
     promptVersion: prompt.version,
-    usage: usageOf(calls),
+    usage: sumModelUsage(calls),
     calls,
     notes: [
       ...(loaded === null ? ['the conversation so far could not be read: the model starts from the digest'] : []),
@@ -126,15 +126,15 @@ interface Ended {
 
 async function decide(deps: ClaudeDeps, turn: Turn): Promise<Ended> {
   try {
-    return { decided: await exchangeOf(deps, turn), turns: turn.turns, isForgetful: false };
+    return { decided: await runTurnExchange(deps, turn), turns: turn.turns, isForgetful: false };
   } catch (error) {
     if (!(error instanceof StaleThinking)) throw error;
     const turns = withoutThinking(turn.turns);
-    return { decided: await exchangeOf(deps, { ...turn, turns }), turns, isForgetful: true };
+    return { decided: await runTurnExchange(deps, { ...turn, turns }), turns, isForgetful: true };
   }
 }
 
-function exchangeOf(deps: ClaudeDeps, { digest, tools, prompt, turns, opening }: Turn): Promise<Decided> {
+function runTurnExchange(deps: ClaudeDeps, { digest, tools, prompt, turns, opening }: Turn): Promise<Decided> {
   const { body, signal, attempt } = tools;
   const before = turns.flatMap(({ messages }) => messages);
   return exchange({
@@ -143,7 +143,7 @@ function exchangeOf(deps: ClaudeDeps, { digest, tools, prompt, turns, opening }:
     body,
     ask: (messages, room) =>
       paidCall(deps, {
-        request: requestOf(deps, { prompt, room, messages: [...before, ...messages] }),
+        request: buildModelRequest(deps, { prompt, room, messages: [...before, ...messages] }),
         payer: {
           id: `${attempt.run}.${digest.turn}.${attempt.number}.${attempt.calls.length + 1}`,
           ticket: digest.ticket,

@@ -41,12 +41,12 @@ const SHARE_OF_FIRST = 0.5;
  *
  * Throws a final `ModelFailure` if even the shortest form does not fit.
  */
-export function contextOf(digest: ReasonerInput, transcript: Transcript, bounds: ContextBounds): Context {
+export function fitConversationContext(digest: ReasonerInput, transcript: Transcript, bounds: ContextBounds): Context {
   const room = (bounds.contextTokens - bounds.reserveTokens) * BYTES_PER_TOKEN - bounds.prefixBytes;
   const { turns, open, seenUpTo } = transcript;
   const text = renderReasonerInput(digest, { detail: 'excerpts', seenUpTo });
-  if (bytesOf(JSON.stringify(turns)) + bytesOf(text) <= room)
-    return { turns, opening: openingOf(open.map(taken), text), note: null };
+  if (countBytes(JSON.stringify(turns)) + countBytes(text) <= room)
+    return { turns, opening: buildOpeningMessage(open.map(taken), text), note: null };
   return begunAnew(digest, turns, { room, contextTokens: bounds.contextTokens });
 }
 
@@ -58,9 +58,9 @@ function begunAnew(
   const earlier = turns.length === 0 ? '' : `EARLIER TURNS, left out here: ${turns.map(formatTurn).join(', ')}.\n\n`;
   for (const detail of DETAILS) {
     const text = `${earlier}${renderReasonerInput(digest, { detail, seenUpTo: 0 })}`;
-    if (bytesOf(text) > (detail === 'cited' ? room : room * SHARE_OF_FIRST)) continue;
+    if (countBytes(text) > (detail === 'cited' ? room : room * SHARE_OF_FIRST)) continue;
     const left = turns.map((turn) => ({ ...turn, messages: [] }));
-    return { turns: left, opening: openingOf([], text), note: noteOf(turns, detail) };
+    return { turns: left, opening: buildOpeningMessage([], text), note: describeOmissions(turns, detail) };
   }
   throw new ModelFailure(
     'final',
@@ -68,7 +68,7 @@ function begunAnew(
   );
 }
 
-const openingOf = (results: readonly ContentBlockParam[], text: string): MessageParam => ({
+const buildOpeningMessage = (results: readonly ContentBlockParam[], text: string): MessageParam => ({
   role: 'user',
   content: [...results, { type: 'text', text }],
 });
@@ -81,7 +81,7 @@ const taken = (id: string): ContentBlockParam => ({
 
 const formatTurn = ({ turn, ended }: TranscriptTurn): string => `${turn} (${ended})`;
 
-function noteOf(turns: readonly TranscriptTurn[], detail: Detail): string | null {
+function describeOmissions(turns: readonly TranscriptTurn[], detail: Detail): string | null {
   const dropped = turns.filter(({ messages }) => messages.length > 0);
   const parts = [
     ...(dropped.length > 0 ? [`turns ${dropped[0]?.turn} to ${dropped.at(-1)?.turn} of the conversation`] : []),
@@ -91,4 +91,4 @@ function noteOf(turns: readonly TranscriptTurn[], detail: Detail): string | null
   return parts.length === 0 ? null : `the context is full: summarised ${parts.join(', ')}`;
 }
 
-const bytesOf = (text: string): number => Buffer.byteLength(text);
+const countBytes = (text: string): number => Buffer.byteLength(text);

@@ -51,7 +51,7 @@ export function renderReasonerInput(digest: ReasonerInput, { detail, seenUpTo }:
     section(REMEMBERED, remembered(digest)),
     section('HYPOTHESES', digest.board.map(formatHypothesis)),
     section('EVIDENCE', evidenceLines(digest, detail)),
-    detail === 'excerpts' ? excerpts(digest.evidence.filter((one) => numberOf(one) > seenUpTo)) : '',
+    detail === 'excerpts' ? excerpts(digest.evidence.filter((one) => getEvidenceNumber(one) > seenUpTo)) : '',
     section('PROPOSALS SO FAR', digest.proposals.map(formatProposal)),
     section('NOT CARRIED OUT', digest.refusals),
     section(
@@ -128,4 +128,4 @@ function excerpt({ id, head, tail, bytes }: Evidence): string {
 }
 
 /** Returns the number of an evidence ID, such as 12 for `e12`. */
-export const numberOf = ({ id }: Pick<Evidence, 'id'>): number => Number(id.slice(1));
+export const getEvidenceNumber = ({ id }: Pick<Evidence, 'id'>): number => Number(id.slice(1));

@@ -53,17 +53,17 @@ export async function exchange({ opening, toolbox, body, ask }: Exchange): Promi
     messages.push({ role: 'assistant', content: spoken(message) });
     const reading = readAnswer(message, toolbox);
     if (reading.kind !== 'invalid') updates.push(...reading.updates);
-    if (reading.kind === 'decided') return { step: reading.step, updates, messages, open: toolUsesOf(message) };
+    if (reading.kind === 'decided') return { step: reading.step, updates, messages, open: listToolUseIds(message) };
 
     if (reading.kind === 'cut') {
-      if (cuts === MAX_CUTS) return { step: TOO_LONG, updates, messages, open: toolUsesOf(message) };
+      if (cuts === MAX_CUTS) return { step: TOO_LONG, updates, messages, open: listToolUseIds(message) };
       cuts += 1;
       messages.push({ role: 'user', content: [...reading.results] });
       continue;
     }
     const isReturn = reading.kind !== 'reads' || reads + reading.reads.length > MAX_READS;
     if (isReturn && returns === MAX_RETURNS)
-      return { step: givenUp(reading), updates, messages, open: toolUsesOf(message) };
+      return { step: givenUp(reading), updates, messages, open: listToolUseIds(message) };
     if (isReturn) returns += 1;
     const results = reading.kind === 'reads' ? await answerReads(reading, { read: reads, body }) : reading.results;
     if (reading.kind === 'reads') reads += reading.reads.length;
@@ -112,5 +112,5 @@ function spoken({ content }: Message): ContentBlockParam[] {
   return [...(content as ContentBlockParam[]), ...(isOpen ? [NOTHING_SAID] : [])];
 }
 
-const toolUsesOf = ({ content }: Message): string[] =>
+const listToolUseIds = ({ content }: Message): string[] =>
   content.flatMap((block) => (block.type === 'tool_use' ? [block.id] : []));

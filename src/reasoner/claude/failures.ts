@@ -15,7 +15,7 @@ const FINAL = [400, 401, 402, 403, 404, 413, 422];
  * Classifies an SDK error. A non-2xx status costs nothing. A timeout, an interrupted response or an abort may have been
  * billed.
  */
-export function failureOf(error: unknown, model: string): CallFailure {
+export function classifyCallFailure(error: unknown, model: string): CallFailure {
   if (error instanceof APIUserAbortError) return unsure('it was aborted', model);
   if (error instanceof APIConnectionTimeoutError) return unsure('no answer within the time for one call', model);
   if (error instanceof APIConnectionError) return byConnection(error, model);
@@ -24,7 +24,7 @@ export function failureOf(error: unknown, model: string): CallFailure {
 }
 
 function byStatus(error: APIError, status: number, model: string): CallFailure {
-  const words = `${model}: HTTP ${status}: ${error.apiMessage ?? error.type ?? 'no reason given'}${requestOf(error)}`;
+  const words = `${model}: HTTP ${status}: ${error.apiMessage ?? error.type ?? 'no reason given'}${formatRequestId(error)}`;
   return { failure: failureByStatus(error, status, words), owed: { kind: 'released', why: `HTTP ${status}` } };
 }
 
@@ -55,13 +55,13 @@ const ADVICE: Readonly<Record<number, string>> = {
 const NEVER_LEFT = ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'EHOSTUNREACH', 'ENETUNREACH'];
 
 function byConnection(error: APIConnectionError, model: string): CallFailure {
-  const code = codeOf(error);
+  const code = getErrorCode(error);
   const words = `the connection failed${code ? ` (${code})` : ''}`;
   if (code === null || !NEVER_LEFT.includes(code)) return unsure(words, model);
   return { failure: new ModelFailure('retry', `${model}: ${words}`), owed: { kind: 'released', why: code } };
 }
 
-function codeOf(error: unknown): string | null {
+function getErrorCode(error: unknown): string | null {
   for (let at: unknown = error; at instanceof Error; at = at.cause) {
     const { code } = at as NodeJS.ErrnoException;
     if (typeof code === 'string') return code;
@@ -74,7 +74,7 @@ const unsure = (words: string, model: string): CallFailure => ({
   owed: { kind: 'unknown', why: words },
 });
 
-const requestOf = ({ requestID }: APIError): string => (requestID ? ` (request ${requestID})` : '');
+const formatRequestId = ({ requestID }: APIError): string => (requestID ? ` (request ${requestID})` : '');
 
 /** Caps the retry delay at one minute, because the ticket has fallbacks. */
 const MAX_RETRY_AFTER_MS = 60_000;

@@ -29,4 +29,4 @@ const OLDER: readonly (readonly [name: RegExp, form: Form])[] = [
  * Returns the request parameters for a model. An unknown model is treated as a current one, whose parameters all other
  * models also accept.
  */
-export const formOf = (model: string): Form => OLDER.find(([name]) => name.test(model))?.[1] ?? THINKS;
+export const getModelCapabilities = (model: string): Form => OLDER.find(([name]) => name.test(model))?.[1] ?? THINKS;

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
 import { MedicError } from '../../domain/errors.js';
 import type { EvidenceStore } from '../../evidence/store.js';
-import { type Prompt, systemOf } from './prompt.js';
+import { type Prompt, toSystemBlocks } from './prompt.js';
 import type { PromptId } from './transcript.js';
 
 const Stored = z.object({ tools: z.array(z.unknown()), system: z.array(z.string()) });
@@ -20,7 +20,7 @@ export async function promptOfConversation(
   const text = await evidence.get(kept.sha256).catch(lost);
   const stored = text === null ? null : Stored.parse(JSON.parse(text));
   if (stored === null || text === null || !isDeepStrictEqual(stored.tools, asStored(present.tools))) return present;
-  return { ...present, ...kept, text, system: systemOf(stored.system) };
+  return { ...present, ...kept, text, system: toSystemBlocks(stored.system) };
 }
 
 function lost(error: unknown): null {

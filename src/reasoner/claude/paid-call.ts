@@ -6,8 +6,8 @@ import type { BudgetPort, Reservation, Settlement } from '../../domain/budget/re
 import type { ModelCall, TokenCounts } from '../../domain/diagnosis/next-step.js';
 import { MedicError } from '../../domain/errors.js';
 import { BudgetRefusal, ModelFailure } from '../model-failure.js';
-import { failureOf } from './failures.js';
-import { microsOf, type PriceTable, priceAt, worstCaseMicros } from './prices.js';
+import { classifyCallFailure } from './failures.js';
+import { computeCostMicros, type PriceTable, priceAt, worstCaseMicros } from './prices.js';
 
 export interface PaidCallDeps {
   readonly client: Anthropic;
@@ -72,14 +72,14 @@ export async function paidCall(deps: PaidCallDeps, call: PaidCall): Promise<Mess
     (error: unknown) => ({ error }),
   );
   if ('error' in sent) {
-    const { failure, owed } = failureOf(sent.error, request.model);
+    const { failure, owed } = classifyCallFailure(sent.error, request.model);
     await over(owed, { requestId: null, tokens: NO_TOKENS, stop: null });
     throw failure;
   }
   const { message } = sent;
-  const tokens = tokensOf(message);
+  const tokens = getTokenCounts(message);
   const part = { requestId: message._request_id ?? null, tokens, stop: message.stop_reason };
-  await over({ kind: 'used', micros: microsOf(tokens, price) }, part);
+  await over({ kind: 'used', micros: computeCostMicros(tokens, price) }, part);
   return message;
 }
 
@@ -113,14 +113,14 @@ type MaybeNamed = Message & { readonly _request_id?: string | null };
 async function send(deps: PaidCallDeps, { request, signal }: PaidCall): Promise<MaybeNamed> {
   const late = AbortSignal.timeout(deps.callTimeoutMs);
   try {
-    return await answerOf(deps, request, signal ? AbortSignal.any([signal, late]) : late);
+    return await requestMessage(deps, request, signal ? AbortSignal.any([signal, late]) : late);
   } catch (error) {
     throw late.aborted && !signal?.aborted ? new APIConnectionTimeoutError() : error;
   }
 }
 
 /** Makes a single attempt. Only Temporal retries, so the client is created with `maxRetries: 0`. */
-async function answerOf(
+async function requestMessage(
   { client, stream }: PaidCallDeps,
   request: MessageCreateParamsNonStreaming,
   signal: AbortSignal,
@@ -131,7 +131,7 @@ async function answerOf(
   return { ...message, _request_id: running.request_id ?? null };
 }
 
-function tokensOf({ usage }: Message): TokenCounts {
+function getTokenCounts({ usage }: Message): TokenCounts {
   return {
     input: usage.input_tokens,
     output: usage.output_tokens,

@@ -31,7 +31,7 @@ export function priceAt(table: PriceTable, model: string, atMs: number): Price |
  * Returns the cost in millionths of a dollar, rounded up. Dollars per million tokens equal millionths of a dollar per
  * token.
  */
-export function microsOf({ input, output, cacheWrite, cacheRead }: TokenCounts, price: Price): number {
+export function computeCostMicros({ input, output, cacheWrite, cacheRead }: TokenCounts, price: Price): number {
   const rates = ratesFor(input + cacheWrite + cacheRead, price);
   return upTo(
     input * rates.input + output * rates.output + cacheWrite * rates.cacheWrite + cacheRead * rates.cacheRead,

@@ -27,7 +27,7 @@ export interface Prompt {
  * Builds the prompt from its most stable to its least stable part: tools, system text, subject description and the
  * agent's runbook.
  */
-export function promptOf({
+export function buildPrompt({
   system,
   agent,
   catalogue,
@@ -42,7 +42,7 @@ export function promptOf({
   return {
     toolbox,
     tools: toolbox.definitions,
-    system: systemOf(parts),
+    system: toSystemBlocks(parts),
     text,
     sha256: createHash('sha256').update(text).digest('hex'),
     version: `${system.name}@${system.version} ${agent.name}@${agent.version}`,
@@ -50,7 +50,7 @@ export function promptOf({
 }
 
 /** Converts the system prompt to the API format, with a cache breakpoint at its end. */
-export const systemOf = (parts: readonly string[]): TextBlockParam[] =>
+export const toSystemBlocks = (parts: readonly string[]): TextBlockParam[] =>
   parts.map((text, i) => ({
     type: 'text',
     text,

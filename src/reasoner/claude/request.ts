@@ -3,7 +3,7 @@ import type {
   MessageCreateParamsNonStreaming,
   MessageParam,
 } from '@anthropic-ai/sdk/resources/messages';
-import { type Effort, formOf } from './form.js';
+import { type Effort, getModelCapabilities } from './form.js';
 import type { Prompt } from './prompt.js';
 
 export interface RequestSettings {
@@ -22,11 +22,11 @@ export interface RequestInput {
 }
 
 /** Builds a request with the parameters that the model accepts. */
-export function requestOf(
+export function buildModelRequest(
   { model, maxTokens, effort }: RequestSettings,
   { prompt, messages, room }: RequestInput,
 ): MessageCreateParamsNonStreaming {
-  const form = formOf(model);
+  const form = getModelCapabilities(model);
   return {
     model,
     max_tokens: Math.min(maxTokens * room, form.maxOutput),

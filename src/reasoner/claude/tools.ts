@@ -43,7 +43,7 @@ interface ToolSpec {
 }
 
 export function createToolbox(catalogue: Catalogue): Toolbox {
-  const specs = new Map<string, ToolSpec>(Object.entries(specsOf(catalogue)));
+  const specs = new Map<string, ToolSpec>(Object.entries(buildToolSpecs(catalogue)));
   const definitions = [...specs].map(([name, { description, schema }]): Tool => {
     const { type: _, ...json } = transformJSONSchema(z.toJSONSchema(schema, { io: 'input' }) as never);
     return { name, description, strict: true, input_schema: { ...json, type: 'object' } };
@@ -89,7 +89,7 @@ const TicketIdText = z
   .refine((text) => parseTicketId(text) !== null, { error: 'must be a ticket like `tikv/7`' })
   .transform((id) => id as TicketId);
 
-function specsOf(catalogue: Catalogue) {
+function buildToolSpecs(catalogue: Catalogue) {
   const Cause = z.strictObject({
     class: oneOf([...catalogue.causes.map((cause) => cause.class), 'other']),
     target: Target,
@@ -189,7 +189,7 @@ function specsOf(catalogue: Catalogue) {
           .min(1)
           .max(MAX_CALLS_PER_QUERY),
       }),
-      asked: ({ why, calls }) => next({ kind: 'look', why, calls: calls.map(callOf) }),
+      asked: ({ why, calls }) => next({ kind: 'look', why, calls: calls.map(toCall) }),
     }),
     wait: spec({
       description:
@@ -207,7 +207,7 @@ function specsOf(catalogue: Catalogue) {
       description:
         'Proposes a repair for the leading hypothesis. Policy and, where it says so, a person decide whether it runs.',
       schema: Proposal,
-      asked: ({ steps, ...proposal }) => next({ kind: 'propose', proposal: { ...proposal, steps: steps.map(stepOf) } }),
+      asked: ({ steps, ...proposal }) => next({ kind: 'propose', proposal: { ...proposal, steps: steps.map(toStepDraft) } }),
     }),
     ask: spec({
       description: 'Asks a person something that no query can tell. The ticket waits for the answer.',
@@ -250,7 +250,7 @@ const next = (step: NextStep): ToolRequest => ({ kind: 'next', step });
  */
 const oneOf = (names: readonly string[]) => z.enum([...(names.length > 0 ? names : ['none'])] as [string, ...string[]]);
 
-function callOf(
+function toCall(
   call:
     | { kind: 'shell'; host: string; command: string }
     | { kind: 'http'; api: string; node: string | null; path: string },
@@ -260,7 +260,7 @@ function callOf(
   return { ...rest, path: asSent(path), method: 'GET', ...(node === null ? {} : { node }) };
 }
 
-function stepOf(
+function toStepDraft(
   step:
     | { kind: 'action'; action: string; target: string }
     | { kind: 'call'; describe: string; host: string; command: string; target: string }

@@ -4,7 +4,7 @@ import type { ModelCall, Usage } from '../../domain/diagnosis/next-step.js';
  * Sums the usage of all calls in a turn. Cache reads are excluded because they were counted when written. Each call
  * resends the whole conversation, and a ticket's token limit applies only to new tokens.
  */
-export const usageOf = (calls: readonly ModelCall[]): Usage => ({
+export const sumModelUsage = (calls: readonly ModelCall[]): Usage => ({
   inputTokens: sum(calls, ({ tokens }) => tokens.input + tokens.cacheWrite),
   outputTokens: sum(calls, ({ tokens }) => tokens.output),
   usd: sum(calls, ({ usd }) => usd),

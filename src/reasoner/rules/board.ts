@@ -20,7 +20,7 @@ export function assess<P>(suspects: readonly CandidateCause<P>[], facts: Facts<P
  * Converts assessments into hypothesis updates for the ticket. Citations of evidence that is not in the reasoner input
  * are dropped.
  */
-export function updatesOf<P>(board: Board<P>, { evidence, picture }: ReasonerInput): readonly HypothesisUpdate[] {
+export function toHypothesisUpdates<P>(board: Board<P>, { evidence, picture }: ReasonerInput): readonly HypothesisUpdate[] {
   const real = new Set<EvidenceId>([picture.evidence, ...evidence.map(({ id }) => id)]);
   const cited = (ids: readonly EvidenceId[]) => ids.filter((id) => real.has(id));
   return board.map(({ suspect: { cause, claim }, assessment }) => ({

@@ -28,13 +28,13 @@ export function decide<P>({ digest, board, target, playbooks }: Decision<P>): Ne
   const [leading, rival] = standing;
   if (!leading) return withoutCause({ digest, board, target });
   if (rival && leading.assessment.confidence - rival.assessment.confidence < MIN_CONFIDENCE_GAP)
-    return escalate(`${nameOf(leading)} and ${nameOf(rival)} cannot be told apart`);
+    return escalate(`${getCauseName(leading)} and ${getCauseName(rival)} cannot be told apart`);
   const { ending } = leading.suspect;
   const cure = chooseRepairPlan(leading, playbooks);
   if (ending) return conclude({ digest, leading, ending });
-  if (!cure) return escalate(`${nameOf(leading)}: ${leading.assessment.because}. The catalogue has no repair for it`);
-  const obstacle = obstacleOf(digest, leading);
-  if (obstacle) return escalate(`${nameOf(leading)}: ${obstacle}`);
+  if (!cure) return escalate(`${getCauseName(leading)}: ${leading.assessment.because}. The catalogue has no repair for it`);
+  const obstacle = getReasonNotToPropose(digest, leading);
+  if (obstacle) return escalate(`${getCauseName(leading)}: ${obstacle}`);
   return requeryOpenHypotheses(digest, board) ?? propose({ digest, board, leading, cure });
 }
 
@@ -57,7 +57,7 @@ function withoutCause<P>({ digest, board, target }: Omit<Decision<P>, 'playbooks
  */
 function requeryOpenHypotheses<P>(digest: ReasonerInput, board: Board<P>): NextStep | null {
   const { end, note } = digest.proposals.at(-1) ?? {};
-  const doubt = board.find((one) => one.assessment.status === 'open' && note?.includes(nameOf(one)));
+  const doubt = board.find((one) => one.assessment.status === 'open' && note?.includes(getCauseName(one)));
   if (end !== 'returned' || !doubt || isFresh(digest, doubt)) return null;
   return requeryCandidate(digest, doubt.suspect, `a plan came back for it: ${doubt.suspect.claim}`);
 }
@@ -92,11 +92,11 @@ interface Proposing<P> extends Pick<Decision<P>, 'digest' | 'board'> {
  * Without both, the diagnosis is a guess and is escalated.
  */
 function propose<P>({ digest, board, leading, cure }: Proposing<P>): NextStep {
-  const test = testOf(digest, leading);
-  const alternative = alternativeOf(board, leading);
+  const test = findRefutationTest(digest, leading);
+  const alternative = findAlternative(board, leading);
   if (!test || !alternative) {
     const lack = test ? 'nothing else was weighed against it' : 'no query that could have refuted it was answered';
-    return escalate(`${nameOf(leading)}: ${leading.assessment.because}, but ${lack}`);
+    return escalate(`${getCauseName(leading)}: ${leading.assessment.because}, but ${lack}`);
   }
   const { wouldHaveRefuted, ...plan } = cure;
   const { suspect, assessment } = leading;
@@ -105,13 +105,13 @@ function propose<P>({ digest, board, leading, cure }: Proposing<P>): NextStep {
 }
 
 /** Returns the first answered query that the assessment cites. */
-function testOf<P>({ evidence }: ReasonerInput, { assessment }: ScoredCause<P>): EvidenceId | null {
+function findRefutationTest<P>({ evidence }: ReasonerInput, { assessment }: ScoredCause<P>): EvidenceId | null {
   const looks = new Set(evidence.filter(({ call, exit }) => call !== null && exit !== null).map(({ id }) => id));
   return [...assessment.for, ...assessment.against].find((id) => looks.has(id)) ?? null;
 }
 
 /** Returns the most likely other candidate cause that has evidence for or against it. */
-function alternativeOf<P>(board: Board<P>, leading: ScoredCause<P>): NamedAlternative | null {
+function findAlternative<P>(board: Board<P>, leading: ScoredCause<P>): NamedAlternative | null {
   const weighed = board.filter(
     (other) => other !== leading && other.assessment.for.length + other.assessment.against.length > 0,
   );
@@ -134,10 +134,10 @@ function conclude<P>({ digest, leading, ending }: Concluding<P>): NextStep {
   const { conclusion, expectation, why } = ending;
   const isSeen = digest.expected.some(({ kind, target }) => kind === expectation && target === suspect.cause.target);
   if (timesSentBack(digest) >= PATIENCE)
-    return escalate(`${nameOf(leading)}: its end was not accepted: ${digest.refusals.at(-1) ?? ''}`);
+    return escalate(`${getCauseName(leading)}: its end was not accepted: ${digest.refusals.at(-1) ?? ''}`);
   if (conclusion === 'expected' && !isSeen) {
     const words = `${assessment.because}, which the cluster state does not show`;
-    return requeryCandidate(digest, suspect, words) ?? escalate(`${nameOf(leading)}: ${words}`);
+    return requeryCandidate(digest, suspect, words) ?? escalate(`${getCauseName(leading)}: ${words}`);
   }
   return {
     kind: 'conclude',
@@ -149,7 +149,7 @@ function conclude<P>({ digest, leading, ending }: Concluding<P>): NextStep {
 }
 
 /** Returns the reason not to propose the repair (again), or `null` if there is none. */
-function obstacleOf<P>(digest: ReasonerInput, { suspect: { cause } }: ScoredCause<P>): string | null {
+function getReasonNotToPropose<P>(digest: ReasonerInput, { suspect: { cause } }: ScoredCause<P>): string | null {
   const tried = digest.proposals.filter((past) => causeName(past.cause) === causeName(cause));
   const settled = tried.map(whyNotAgain).find((why) => why !== null);
   if (settled) return settled;
@@ -199,7 +199,7 @@ const escalate = (why: string): NextStep => ({ kind: 'escalate', why });
 function describeUndecidedCauses<P>(board: Board<P>): string | null {
   const left = board.filter(({ assessment }) => assessment.status === 'open' && assessment.decidedBy);
   const deciders = [...new Set(left.flatMap(({ assessment }) => assessment.decidedBy ?? []))];
-  const names = left.map(nameOf);
+  const names = left.map(getCauseName);
   if (names.length === 0) return null;
   const what = names.length === 1 ? `${names[0]} is possible, not shown` : `cannot tell between ${joined(names)}`;
   return `${what}. What would decide: ${deciders.join('; ')}`;
@@ -207,7 +207,7 @@ function describeUndecidedCauses<P>(board: Board<P>): string | null {
 
 const joined = (names: readonly string[]): string => `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 
-const nameOf = <P>({ suspect }: ScoredCause<P>): string => causeName(suspect.cause);
+const getCauseName = <P>({ suspect }: ScoredCause<P>): string => causeName(suspect.cause);
 
 function byConfidence<P>(list: readonly ScoredCause<P>[]): readonly ScoredCause<P>[] {
   return [...list].sort((a, b) => b.assessment.confidence - a.assessment.confidence);

@@ -4,7 +4,7 @@ import type { ProfileName } from '../../../src/domain/profile.js';
 import { withTimeout } from '../../../src/host/responsive-clock.js';
 import type { HttpAnswer, SubjectObserver } from '../../../src/subject/protocol.js';
 import type { RedisState } from '../../redis/picture.js';
-import type { StatusOf } from '../../shared/processes/look.js';
+import type { ProcessStatusLookup } from '../../shared/processes/look.js';
 import type { LimiterState } from '../picture.js';
 import { WATCH } from '../profiles.js';
 import { type NodeRequestOptions, observeClients, observeNode } from './answers.js';
@@ -13,7 +13,7 @@ export interface LimiterObserverOptions {
   readonly nodes: readonly { readonly name: Target; readonly address: string; readonly isSpare: boolean }[];
   readonly clients: { readonly name: Target; readonly address: string };
   readonly redis: SubjectObserver<RedisState>;
-  readonly askHosts: () => Promise<StatusOf>;
+  readonly askHosts: () => Promise<ProcessStatusLookup>;
   readonly profile: ProfileName;
   /** Returns milliseconds since the epoch. */
   readonly clock: () => number;

@@ -5,13 +5,13 @@ export const nodeNamed = ({ nodes }: LimiterState, name: Target): LimiterNode | 
   nodes.find((node) => node.name === name) ?? null;
 
 /** Returns a node's self-reported status, or `null` if there is none. */
-export const statusOf = ({ status }: LimiterNode): NodeStatus | null =>
+export const getNodeStatus = ({ status }: LimiterNode): NodeStatus | null =>
   status.known && !('silent' in status.value) ? status.value : null;
 
 /** Lists the responding nodes with their statuses. */
 export const answering = ({ nodes }: LimiterState): readonly { readonly name: Target; readonly said: NodeStatus }[] =>
   nodes.flatMap((node) => {
-    const said = statusOf(node);
+    const said = getNodeStatus(node);
     return said ? [{ name: node.name, said }] : [];
   });
 

@@ -1,20 +1,20 @@
 import { counted } from '../../../src/domain/render/story.js';
-import { summaryOf as ofRedis } from '../../redis/picture/summary.js';
+import { summarizeRedisState as ofRedis } from '../../redis/picture/summary.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';
 import type { LimiterNode, LimiterState } from '../picture.js';
-import { answering, changedLimits, describeLimitChanges, isCacheFull, isClockOff, statusOf } from './look-up.js';
+import { answering, changedLimits, describeLimitChanges, isCacheFull, isClockOff, getNodeStatus } from './look-up.js';
 
 const MAX_LINES = 12;
 
 /** Summarises the limiter first, then the Redis behind it. */
-export function summaryOf(picture: LimiterState): readonly string[] {
+export function summarizeLimiterState(picture: LimiterState): readonly string[] {
   const { nodes, redis } = picture;
   const answer = answering(picture);
   const changes = changedLimits(picture) ?? [];
   const revisions = [...new Set(answer.map(({ said }) => said.revision.slice(0, 7)))];
   const lines = [
     `${answer.length} of ${nodes.filter(({ isSpare }) => !isSpare).length} nodes answer; revision ${revisions.join(', ') || 'unknown'}`,
-    ...nodes.filter((node) => !node.isSpare && statusOf(node) === null).map(describeUnresponsiveNode),
+    ...nodes.filter((node) => !node.isSpare && getNodeStatus(node) === null).map(describeUnresponsiveNode),
     clientsLine(picture) ?? 'the clients tell nothing',
     ...(changes.length > 0 ? [`limits changed since the deploy: ${describeLimitChanges(changes)}`] : []),
     ...answer.filter(({ said }) => isCacheFull(said)).map(({ name }) => `the cache of ${name} is full`),

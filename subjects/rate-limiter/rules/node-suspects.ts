@@ -12,23 +12,23 @@ import { describeCrashLoop } from '../../shared/processes/relapse.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';
 import { getReportedLog, getReportedStatus } from '../../shared/processes/told.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
-import { nodeNamed, statusOf } from '../picture/look-up.js';
+import { nodeNamed, getNodeStatus } from '../picture/look-up.js';
 import type { LimiterState } from '../picture.js';
-import { processOf } from '../processes.js';
+import { getProcessCommands } from '../processes.js';
 
 type LimiterFacts = Facts<LimiterState>;
 type LimiterCandidate = CandidateCause<LimiterState>;
 
 /** Lists the mutually exclusive reasons why a node may not be responding, most likely first. */
 export function listNodeCandidates(node: Target): readonly LimiterCandidate[] {
-  const { status, log } = processOf(node);
+  const { status, log } = getProcessCommands(node);
   const suspect = (
     name: string,
     claim: string,
     assess: (facts: NodeFacts, at: Instant) => Assessment,
   ): LimiterCandidate => ({
     ...{ cause: { class: name, target: node }, claim, looks: [status] },
-    assess: (facts) => assess(factsOf(facts, node), facts.picture.at),
+    assess: (facts) => assess(getNodeFacts(facts, node), facts.picture.at),
   });
   return [
     { ...suspect('process-dead', `the process of ${node} died`, assessDead), cure: start(node) },
@@ -54,22 +54,22 @@ export function listNodeCandidates(node: Target): readonly LimiterCandidate[] {
   ];
 }
 
-function factsOf(facts: LimiterFacts, node: Target): NodeFacts {
+function getNodeFacts(facts: LimiterFacts, node: Target): NodeFacts {
   const found = nodeNamed(facts.picture, node);
   return {
     ...{ node, pictureId: facts.pictureId },
-    host: getReportedStatus(facts, LABCTL, processOf(node).status),
-    doesAnswer: found !== null && statusOf(found) !== null,
+    host: getReportedStatus(facts, LABCTL, getProcessCommands(node).status),
+    doesAnswer: found !== null && getNodeStatus(found) !== null,
   };
 }
 
 function assessLoop(facts: LimiterFacts, node: Target): Assessment {
-  const { host } = factsOf(facts, node);
+  const { host } = getNodeFacts(facts, node);
   if (!host.value) return open(0.2, host.why);
   const words = `the host shows ${node} ${describeProcessStatus(host.value)}`;
   const crash = describeCrashLoop(host.value);
   if (crash === null) return refuted(words, { against: [host.id] });
-  const log = getReportedLog(facts, LABCTL, processOf(node).log);
+  const log = getReportedLog(facts, LABCTL, getProcessCommands(node).log);
   const last = log.value?.lines.at(-1)?.slice(0, 200) ?? log.why;
   return supported(0.95, `${words}, ${crash}; its log: ${last}`, { for: [host.id, log.id] });
 }

@@ -3,8 +3,8 @@ import type { Target } from '../../../src/domain/ids.js';
 import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
 import { allOf, no, yes } from '../../shared/verdicts/judged.js';
 import { redisCall } from '../commands.js';
-import { bestReplica, failoverOf } from '../picture/failover.js';
-import { doesAnswer, primariesOf, serverNamed } from '../picture/look-up.js';
+import { bestReplica, getFailoverStatus } from '../picture/failover.js';
+import { doesAnswer, listPrimaries, serverNamed } from '../picture/look-up.js';
 import type { RedisState } from '../picture.js';
 
 /**
@@ -17,34 +17,34 @@ export const failOver: Action<RedisState> = {
   cures: ['primary-lost'],
   precondition: (picture, target) =>
     allOf(isOverdue(picture, target), hasReplica(picture, target), hasSentinel(picture, target)),
-  call: (target, picture) => callOf(picture, target) ?? redisCall('sentinel', 'SENTINEL', 'FAILOVER', target),
+  call: (target, picture) => buildFailoverCall(picture, target) ?? redisCall('sentinel', 'SENTINEL', 'FAILOVER', target),
   inverse: () => ({ kind: 'none', why: 'nobody took writes before' }),
   isDone: (picture, target) =>
-    primariesOf(picture, setOf(picture, target)).length > 0
+    listPrimaries(picture, getReplicaSet(picture, target)).length > 0
       ? yes('another server takes writes')
       : no('no server takes writes'),
   timeoutMs: 15_000,
   capacity: 'always',
 };
 
-const setOf = (picture: RedisState, target: Target): Target => serverNamed(picture, target)?.set ?? target;
+const getReplicaSet = (picture: RedisState, target: Target): Target => serverNamed(picture, target)?.set ?? target;
 
 function isOverdue(picture: RedisState, target: Target): CheckVerdict {
-  const failover = failoverOf(picture, setOf(picture, target));
+  const failover = getFailoverStatus(picture, getReplicaSet(picture, target));
   if (failover.kind === 'none') return no('a server takes writes');
   return failover.kind === 'overdue' ? yes(`nobody took over: ${failover.why}`) : no(failover.why);
 }
 
 function hasReplica(picture: RedisState, target: Target): CheckVerdict {
-  const replica = bestReplica(picture, setOf(picture, target));
+  const replica = bestReplica(picture, getReplicaSet(picture, target));
   return replica ? yes(`${replica.name} holds the data`) : no('no replica could take over');
 }
 
 const hasSentinel = (picture: RedisState, target: Target): CheckVerdict =>
-  callOf(picture, target) ? yes('a Sentinel answers') : no('no Sentinel answers that watches it');
+  buildFailoverCall(picture, target) ? yes('a Sentinel answers') : no('no Sentinel answers that watches it');
 
-function callOf(picture: RedisState, target: Target): HttpCall | null {
-  const set = setOf(picture, target);
+function buildFailoverCall(picture: RedisState, target: Target): HttpCall | null {
+  const set = getReplicaSet(picture, target);
   for (const sentinel of picture.sentinels) {
     const watched = sentinel.watched.known && sentinel.watched.value.find((one) => one.set === set);
     if (watched && doesAnswer(sentinel)) return redisCall(sentinel.name, 'SENTINEL', 'FAILOVER', watched.name);

@@ -2,10 +2,10 @@ import type { Target } from '../../../src/domain/ids.js';
 import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
 import { describeRepeatedExit } from '../../shared/processes/relapse.js';
 import { allOf, no, yes } from '../../shared/verdicts/judged.js';
-import { serverNamed, witnessOf } from '../picture/look-up.js';
+import { serverNamed, getProcessStatus } from '../picture/look-up.js';
 import { whyNotStart } from '../picture/persistence.js';
 import type { RedisState } from '../picture.js';
-import { processOf } from '../processes.js';
+import { getProcessCommands } from '../processes.js';
 import { processRuns, witnessed } from './witnessed.js';
 
 const RESTORATIVE = { kind: 'none', why: 'restorative: it takes nothing away' } as const;
@@ -21,7 +21,7 @@ export const startServer: Action<RedisState> = {
       costsNoData(picture, target),
     ),
   askFirst: endedAgain,
-  call: (target, picture) => processOf(picture, target).start,
+  call: (target, picture) => getProcessCommands(picture, target).start,
   inverse: () => RESTORATIVE,
   isDone: processRuns,
   timeoutMs: 30_000,
@@ -38,7 +38,7 @@ function costsNoData(picture: RedisState, target: Target): CheckVerdict {
  * fixes the cause.
  */
 function endedAgain(picture: RedisState, target: Target, runs: number): string | null {
-  const witness = witnessOf(picture, target);
+  const witness = getProcessStatus(picture, target);
   const words = witness.known ? describeRepeatedExit(witness.value, Math.max(witness.value.starts ?? 1, 1 + runs)) : null;
   return words && `${target} was ${words}: a further start needs a person`;
 }
@@ -49,7 +49,7 @@ export const resumeProcess: Action<RedisState> = {
   describe: (target) => `let the process of ${target} go on`,
   cures: ['process-frozen'],
   precondition: (picture, target) => witnessed(picture, target, ({ state }) => state === 'paused'),
-  call: (target, picture) => processOf(picture, target).resume,
+  call: (target, picture) => getProcessCommands(picture, target).resume,
   inverse: () => RESTORATIVE,
   isDone: processRuns,
   timeoutMs: 15_000,

@@ -3,7 +3,7 @@ import { opposite } from '../../../src/domain/monitor/reading.js';
 import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
 import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { redisCall } from '../commands.js';
-import { changeOf, serverIn, settingIn } from '../picture/changes.js';
+import { findSettingChange, serverIn, settingIn } from '../picture/changes.js';
 import { serverNamed } from '../picture/look-up.js';
 import type { RedisState } from '../picture.js';
 
@@ -13,9 +13,9 @@ export const restoreSetting: Action<RedisState> = {
   describe: (target) => `set ${settingIn(target)} of ${serverIn(target)} to what it was`,
   cures: ['setting-changed'],
   precondition: isChanged,
-  call: (target, picture) => setTo(target, changeOf(picture, target)?.was ?? ''),
+  call: (target, picture) => setTo(target, findSettingChange(picture, target)?.was ?? ''),
   inverse(picture, target) {
-    const now = changeOf(picture, target)?.now ?? '';
+    const now = findSettingChange(picture, target)?.now ?? '';
     return { kind: 'restore', describe: `set it to \`${now}\` again`, call: setTo(target, now) };
   },
   isDone: (picture, target) => opposite(isChanged(picture, target)),
@@ -27,7 +27,7 @@ const setTo = (target: Target, value: string) => redisCall(serverIn(target), 'CO
 export function isChanged(picture: RedisState, target: Target): CheckVerdict {
   const settings = serverNamed(picture, serverIn(target))?.settings;
   if (!settings?.known) return unknown(`${target} is not known: ${settings?.reason ?? 'there is no such server'}`);
-  const change = changeOf(picture, target);
+  const change = findSettingChange(picture, target);
   return change
     ? yes(`${target} is \`${change.now}\` and was \`${change.was}\``)
     : no(`${target} is what it was when Medic first saw it`);

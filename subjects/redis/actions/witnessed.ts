@@ -2,12 +2,12 @@ import type { Target } from '../../../src/domain/ids.js';
 import type { CheckVerdict } from '../../../src/subject/protocol.js';
 import { type ProcessStatus, describeProcessStatus } from '../../shared/processes/status.js';
 import { no, unknown, yes } from '../../shared/verdicts/judged.js';
-import { witnessOf } from '../picture/look-up.js';
+import { getProcessStatus } from '../picture/look-up.js';
 import type { RedisState } from '../picture.js';
 
 /** Tests a node's process status as reported by its host. The verdict is unknown if the host has not reported one. */
 export function witnessed(picture: RedisState, node: Target, holds: (status: ProcessStatus) => boolean): CheckVerdict {
-  const witness = witnessOf(picture, node);
+  const witness = getProcessStatus(picture, node);
   if (!witness.known) return unknown(`no host status of ${node}: ${witness.reason}`);
   const words = `${node} ${describeProcessStatus(witness.value)}`;
   return holds(witness.value) ? yes(words) : no(words);

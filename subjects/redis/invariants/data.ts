@@ -2,8 +2,8 @@ import type { Target } from '../../../src/domain/ids.js';
 import { isUnavailable } from '../../../src/domain/monitor/reading.js';
 import type { HealthCheck } from '../../../src/subject/protocol.js';
 import { broken, checkEach, type Finding, HOLDS, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
-import { lastInfo, limitsOf, primariesOf, serversOf } from '../picture/look-up.js';
-import { refusalOf } from '../picture/refusals.js';
+import { lastInfo, getLimits, listPrimaries, listServersInSet } from '../picture/look-up.js';
+import { getWriteRefusal } from '../picture/refusals.js';
 import { formatBytes } from '../picture/words.js';
 import type { RedisState, Server } from '../picture.js';
 
@@ -24,8 +24,8 @@ function replicaFinding(picture: RedisState, { name, set, info }: Server): Findi
   if (!info.known) return unknownWithout(info);
   const link = info.value.primary;
   if (!link) return HOLDS;
-  if (!link.isUp && primariesOf(picture, set).length === 0) return UNKNOWN;
-  const { lagS } = limitsOf(picture);
+  if (!link.isUp && listPrimaries(picture, set).length === 0) return UNKNOWN;
+  const { lagS } = getLimits(picture);
   const silence = link.silentS === null ? 'it never had one' : `for ${link.silentS} s`;
   if (!link.isUp && !link.isSyncing)
     return broken('high', `${name} has no link to its primary ${link.address} (${silence})`);
@@ -50,7 +50,7 @@ export const syncsOnce: RedisHealthCheck = {
         .map((primary) => ({ name: lostReplica(picture, primary) ?? primary.name, primary })),
       ({ primary: { name, info, lately } }) => {
         if (!info.known || lately === null) return unknownWithout(info);
-        const most = limitsOf(picture).fullSyncs * Math.max(1, info.value.replicas.length);
+        const most = getLimits(picture).fullSyncs * Math.max(1, info.value.replicas.length);
         if (lately.fullSyncs <= most) return HOLDS;
         return broken('high', `${name} sent everything to replicas ${lately.fullSyncs} times lately`);
       },
@@ -58,7 +58,7 @@ export const syncsOnce: RedisHealthCheck = {
 };
 
 function lostReplica(picture: RedisState, { set }: Server): Target | null {
-  const [lost, another] = serversOf(picture, set).filter(
+  const [lost, another] = listServersInSet(picture, set).filter(
     ({ info }) => info.known && info.value.primary?.isUp === false,
   );
   return lost && !another ? lost.name : null;
@@ -71,7 +71,7 @@ export const takesWrites: RedisHealthCheck = {
   check: ({ servers }) =>
     checkEach('takes-writes', servers, (server) => {
       if (!server.info.known) return unknownWithout(server.info);
-      const refusal = refusalOf(server);
+      const refusal = getWriteRefusal(server);
       if (refusal) return broken('critical', `${server.name} refuses writes: ${refusal.words}`);
       // Some refusals show only in the settings. Managed services never allow CONFIG GET, and are checked by their error counters.
       return server.settings.known || isUnavailable(server.settings) ? HOLDS : UNKNOWN;

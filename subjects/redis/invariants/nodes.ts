@@ -1,8 +1,8 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { HealthCheck } from '../../../src/subject/protocol.js';
 import { broken, checkEach, type Finding, HOLDS, LATE, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
-import { failoverOf } from '../picture/failover.js';
-import { isSilent, lastInfo, limitsOf, serversOf, setsIn } from '../picture/look-up.js';
+import { getFailoverStatus } from '../picture/failover.js';
+import { isSilent, lastInfo, getLimits, listServersInSet, setsIn } from '../picture/look-up.js';
 import type { RedisState, Sentinel, Server } from '../picture.js';
 
 type RedisHealthCheck = HealthCheck<RedisState>;
@@ -12,10 +12,10 @@ export const answers: RedisHealthCheck = {
   title: 'each server and each Sentinel answers',
   use: 'files',
   explainsUnknown: true,
-  check: ({ servers, sentinels }) => checkEach('answers', [...servers, ...sentinels], answerOf),
+  check: ({ servers, sentinels }) => checkEach('answers', [...servers, ...sentinels], checkNodeResponds),
 };
 
-function answerOf(node: Server | Sentinel): Finding {
+function checkNodeResponds(node: Server | Sentinel): Finding {
   const { name, reach } = node;
   if (!reach.known) return unknownWithout(reach);
   if (reach.value.kind === 'silent') return broken('high', `${name} does not answer (${reach.value.why})`);
@@ -35,26 +35,26 @@ export const hasPrimary: RedisHealthCheck = {
   check: (picture) =>
     checkEach(
       'has-primary',
-      setsIn(picture).map((set) => ({ name: lostPrimaryOf(picture, set) ?? set, set })),
+      setsIn(picture).map((set) => ({ name: findLostPrimary(picture, set) ?? set, set })),
       ({ set }) => primaryFinding(picture, set),
     ),
 };
 
 /** Returns the former primary that is no longer responding, if any. */
-const lostPrimaryOf = (picture: RedisState, set: Target): Target | null =>
-  serversOf(picture, set).find((server) => isSilent(server) && lastInfo(server)?.role === 'primary')?.name ?? null;
+const findLostPrimary = (picture: RedisState, set: Target): Target | null =>
+  listServersInSet(picture, set).find((server) => isSilent(server) && lastInfo(server)?.role === 'primary')?.name ?? null;
 
 function primaryFinding(picture: RedisState, set: Target): Finding {
-  const failover = failoverOf(picture, set);
+  const failover = getFailoverStatus(picture, set);
   if (failover.kind === 'none') return HOLDS;
-  const [first, ...others] = serversOf(picture, set);
+  const [first, ...others] = listServersInSet(picture, set);
   if (first && [first, ...others].every(({ reach }) => !reach.known)) return unknownWithout(first.reach);
   // A server that has never responded could have any role.
-  const isUnsure = serversOf(picture, set).some(
+  const isUnsure = listServersInSet(picture, set).some(
     (server) => !lastInfo(server) || !(server.info.known || isSilent(server)),
   );
   if (isUnsure || failover.kind === 'awaited') return UNKNOWN;
-  return broken('critical', `none of ${serversOf(picture, set).length} servers takes writes: ${failover.why}`);
+  return broken('critical', `none of ${listServersInSet(picture, set).length} servers takes writes: ${failover.why}`);
 }
 
 export const takesClients: RedisHealthCheck = {
@@ -88,7 +88,7 @@ export const answersQuick: RedisHealthCheck = {
     checkEach('answers-quick', picture.servers, ({ name, reach }) => {
       if (!reach.known || reach.value.kind !== 'answers') return unknownWithout(reach);
       const { ms, usualMs } = reach.value;
-      if (ms - usualMs < limitsOf(picture).slowerMs) return HOLDS;
+      if (ms - usualMs < getLimits(picture).slowerMs) return HOLDS;
       if (picture.busy !== undefined) return LATE;
       return broken('medium', `${name} takes ${ms} ms to answer, and took ${usualMs} ms`);
     }),

@@ -1,8 +1,8 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { HealthCheck } from '../../../src/subject/protocol.js';
-import { broken, checkOf, type Finding, HOLDS, UNKNOWN } from '../../shared/verdicts/check.js';
-import { failoverOf } from '../picture/failover.js';
-import { ageIn, limitsOf, primariesOf } from '../picture/look-up.js';
+import { broken, buildCheck, type Finding, HOLDS, UNKNOWN } from '../../shared/verdicts/check.js';
+import { getFailoverStatus } from '../picture/failover.js';
+import { ageIn, getLimits, listPrimaries } from '../picture/look-up.js';
 import type { ClusterState, RedisState, Server } from '../picture.js';
 
 /** Checks slot coverage in a Redis Cluster. Keys in a slot without an owner cannot be read or written. */
@@ -13,10 +13,10 @@ export const slotsCovered: HealthCheck<RedisState> = {
   optional: true,
   check(picture) {
     const { cluster } = picture;
-    if (cluster === null) return checkOf('slots-covered', null, HOLDS);
-    if (!cluster.known) return checkOf('slots-covered', null, UNKNOWN);
+    if (cluster === null) return buildCheck('slots-covered', null, HOLDS);
+    if (!cluster.known) return buildCheck('slots-covered', null, UNKNOWN);
     const owner = lostOwner(picture, cluster.value);
-    return checkOf('slots-covered', owner ?? 'cluster', slotsFinding(picture, cluster.value));
+    return buildCheck('slots-covered', owner ?? 'cluster', slotsFinding(picture, cluster.value));
   },
 };
 
@@ -30,7 +30,7 @@ function slotsFinding(picture: RedisState, cluster: ClusterState): Finding {
   const { uncoveredSlots, isOk } = cluster;
   if (uncoveredSlots === 0 && isOk) return HOLDS;
   const lost = picture.servers.find(({ name }) => name === lostOwner(picture, cluster));
-  if (lost && (failoverOf(picture, lost.set).kind === 'awaited' || wasJustReplaced(picture, lost))) return UNKNOWN;
+  if (lost && (getFailoverStatus(picture, lost.set).kind === 'awaited' || wasJustReplaced(picture, lost))) return UNKNOWN;
   if (uncoveredSlots > 0) return broken('critical', `${uncoveredSlots} of 16384 slots have no owner`);
   return broken('critical', 'the cluster calls itself down, although each slot has an owner');
 }
@@ -38,5 +38,5 @@ function slotsFinding(picture: RedisState, cluster: ClusterState): Finding {
 /** The other nodes of a cluster learn of a promotion by gossip, so their slot maps lag behind it. */
 function wasJustReplaced(picture: RedisState, { set, reach }: Server): boolean {
   if (!reach.known || reach.value.kind !== 'silent') return false;
-  return primariesOf(picture, set).length > 0 && ageIn(picture, reach.value.since) < limitsOf(picture).failoverMs;
+  return listPrimaries(picture, set).length > 0 && ageIn(picture, reach.value.since) < getLimits(picture).failoverMs;
 }

@@ -27,12 +27,12 @@ function nodeIn(line: string, from: string): ClusterNode {
     role: marks.includes('slave') ? 'replica' : 'primary',
     primaryId: primary === '-' ? null : primary,
     isFailing: marks.some((mark) => /^fail\??$/.test(mark)),
-    slots: slots.reduce((sum, range) => sum + sizeOf(range), 0),
+    slots: slots.reduce((sum, range) => sum + countSlots(range), 0),
   };
 }
 
 /** Counts the slots in a range. Entries in brackets are migrating to or from another node and are not counted. */
-function sizeOf(range: string): number {
+function countSlots(range: string): number {
   const [, from, to] = /^(\d+)(?:-(\d+))?$/.exec(range.trim()) ?? [];
   return from === undefined ? 0 : Number(to ?? from) - Number(from) + 1;
 }

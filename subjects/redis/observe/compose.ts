@@ -1,7 +1,7 @@
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { Instant, Target } from '../../../src/domain/ids.js';
 import { gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
-import type { StatusOf } from '../../shared/processes/look.js';
+import type { ProcessStatusLookup } from '../../shared/processes/look.js';
 import type { Reach, RedisState, Sentinel, Server } from '../picture.js';
 import type { NodeObservation } from './node.js';
 import type { Copy } from './sets.js';
@@ -72,27 +72,27 @@ export const copiesIn = ({ nodes, nameAt, followedBy }: Found): readonly Copy[] 
 export interface Composed extends Found {
   readonly at: Instant;
   readonly sets: ReadonlyMap<Target, Target>;
-  readonly statusOf: StatusOf;
+  readonly statusOf: ProcessStatusLookup;
 }
 
 export function compose(found: Composed): Pick<RedisState, 'servers' | 'sentinels' | 'cluster'> {
   const clusters = found.nodes.flatMap(({ cluster }) => cluster ?? []);
   return {
-    servers: found.nodes.filter(({ kind }) => kind === 'server').map((node) => serverOf(node, found)),
-    sentinels: found.nodes.filter(({ kind }) => kind === 'sentinel').map((node) => sentinelOf(node, found)),
+    servers: found.nodes.filter(({ kind }) => kind === 'server').map((node) => buildServer(node, found)),
+    sentinels: found.nodes.filter(({ kind }) => kind === 'sentinel').map((node) => buildSentinel(node, found)),
     cluster: clusters.find(({ known }) => known) ?? clusters[0] ?? null,
   };
 }
 
-function serverOf(node: FoundNode, found: Composed): Server {
+function buildServer(node: FoundNode, found: Composed): Server {
   const { name, address, info, before, lately, settings, changes } = node;
   const set = found.sets.get(name) ?? name;
   const witness = found.statusOf(name);
-  const reach = reachOf(node, found);
+  const reach = getReachability(node, found);
   return { name, address, set, reach, info: reach.known ? info : reach, before, lately, settings, changes, witness };
 }
 
-function sentinelOf(node: FoundNode, found: Composed): Sentinel {
+function buildSentinel(node: FoundNode, found: Composed): Sentinel {
   const watched = mapReading(node.watched, (list) =>
     list.map(({ address, ...one }) => {
       const primary = found.nameAt(address);
@@ -100,14 +100,14 @@ function sentinelOf(node: FoundNode, found: Composed): Sentinel {
     }),
   );
   const { name, address } = node;
-  return { name, address, reach: reachOf(node, found), watched, witness: found.statusOf(name) };
+  return { name, address, reach: getReachability(node, found), watched, witness: found.statusOf(name) };
 }
 
 /**
  * Returns a node's reachability. Addresses reported by other nodes may be on a private network, so no conclusion is
  * drawn from one that has never responded to Medic.
  */
-function reachOf({ address, reach, isStranger }: FoundNode, { at }: Composed): Reading<Reach> {
+function getReachability({ address, reach, isStranger }: FoundNode, { at }: Composed): Reading<Reach> {
   const seen = { at, source: address };
   if (!isStranger || reach.kind !== 'silent') return known(reach, seen);
   return gap(`${NOT_AVAILABLE}${address} has never answered here`, seen);

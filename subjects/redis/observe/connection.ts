@@ -1,6 +1,6 @@
 import { ErrorReply, RedisClient } from '@redis/client';
 import { responsiveNow, startTimeout, withTimeout } from '../../../src/host/responsive-clock.js';
-import { addressOf } from '../../../src/subject/address.js';
+import { parseAddress } from '../../../src/subject/address.js';
 
 /** Credentials and TLS settings for a connection. Omitted parts are not used. */
 export interface RedisAccess {
@@ -84,7 +84,7 @@ export function connectionTo(options: ConnectionOptions): Connection {
         if (error instanceof ErrorReply) return { kind: 'error', text: error.message, ms: ms() };
         // Drop the connection, because on a frozen server all later commands would queue behind this one.
         drop();
-        return { kind: 'silence', why: signal?.aborted ? 'canceled' : whyOf(error, timeoutMs), sent };
+        return { kind: 'silence', why: signal?.aborted ? 'canceled' : describeConnectionError(error, timeoutMs), sent };
       } finally {
         cancelTimeout();
       }
@@ -104,7 +104,7 @@ const createClient = RedisClient.factory({ RESP: 2 });
  * need.
  */
 function clientFor(address: string, { tls, ...credentials }: RedisAccess, signal: AbortSignal) {
-  const { host, port } = addressOf(address);
+  const { host, port } = parseAddress(address);
   return createClient({
     ...credentials,
     // The factory's type omits `RESP`, but the client reads it from these options.
@@ -149,7 +149,7 @@ function openAs({ address, timeoutMs }: ConnectionOptions, access: RedisAccess):
   });
 }
 
-function whyOf(error: unknown, timeoutMs: number): string {
+function describeConnectionError(error: unknown, timeoutMs: number): string {
   const { name, message, code } = error as NodeJS.ErrnoException;
   if (code === 'ECONNREFUSED') return 'connection refused';
   if (/Timeout|ClientClosed|DisconnectsClient/.test(`${name} ${(error as object).constructor.name}`))

@@ -23,12 +23,12 @@ export function createCommandClient({ picture, connectionAt }: CommandClientOpti
     const connection = asked && connectionAt(asked.address);
     if (!connection) return nobody(node ? `${node} is no server of this Redis` : 'no server answers');
     const reply = await connection.ask(wordsIn(path), { signal });
-    if (reply.kind === 'value') return { status: 200, body: textOf(reply.value), node: asked.name };
+    if (reply.kind === 'value') return { status: 200, body: formatReply(reply.value), node: asked.name };
     if (reply.kind === 'error') return { status: 400, body: reply.text, node: asked.name };
     return { ...nobody(reply.why), node: asked.name, ...(reply.sent ? {} : { sent: false }) };
   };
 }
 
-const textOf = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
+const formatReply = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
 
 const nobody = (failure: string): HttpAnswer => ({ status: null, body: '', failure, node: null });

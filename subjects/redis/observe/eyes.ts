@@ -2,7 +2,7 @@ import { instant, type Target } from '../../../src/domain/ids.js';
 import type { ProfileName } from '../../../src/domain/profile.js';
 import { describeSlowdown, isTooSlowFor, type SlowdownWatch, startSlowdownWatch } from '../../../src/host/slowdown.js';
 import type { SubjectObserver, Tier } from '../../../src/subject/protocol.js';
-import type { StatusOf } from '../../shared/processes/look.js';
+import type { ProcessStatusLookup } from '../../shared/processes/look.js';
 import type { Service } from '../../shared/processes/manager.js';
 import type { RedisState } from '../picture.js';
 import { PROFILES } from '../profiles.js';
@@ -22,7 +22,7 @@ export interface RedisObserverOptions {
   readonly nameOf?: (address: string) => Target;
   readonly profile: ProfileName;
   /** Queries the hosts for the status of the nodes' processes. */
-  readonly askHosts: (nodes: readonly Named[], tier: Tier, signal?: AbortSignal) => Promise<StatusOf>;
+  readonly askHosts: (nodes: readonly Named[], tier: Tier, signal?: AbortSignal) => Promise<ProcessStatusLookup>;
   /** Returns the services that run the nodes. See `RedisPicture.units`. If omitted, `labctl` runs them. */
   readonly unitsOf?: (nodes: readonly Named[]) => readonly Service[];
   /** Node data saved by Medic's previous run. */

@@ -8,7 +8,7 @@ export const fieldsIn = (text: string): Fields =>
   new Map([...text.matchAll(/^([^#:\r\n][^:\r\n]*):(.*?)\r?$/gm)].map(([, name = '', value = '']) => [name, value]));
 
 /** Returns the server mode. Valkey 9 uses a different field name. */
-export const modeOf = (info: Fields): string => info.get('redis_mode') ?? info.get('server_mode') ?? 'standalone';
+export const getServerMode = (info: Fields): string => info.get('redis_mode') ?? info.get('server_mode') ?? 'standalone';
 
 /**
  * Parses a server's `INFO` fields. Versions report different fields, and a missing one counts as zero or empty.

@@ -4,7 +4,7 @@ import type { Tier } from '../../../src/subject/protocol.js';
 import type { ClusterState, Lately, Reach, ServerInfo, SettingChange, Settings } from '../picture.js';
 import { clusterIn } from './cluster.js';
 import type { Connection, Reply } from './connection.js';
-import { type Fields, fieldsIn, modeOf, serverInfoIn } from './info.js';
+import { type Fields, fieldsIn, getServerMode, serverInfoIn } from './info.js';
 import { createRises, type RiseTimes } from './rises.js';
 import { isDown, type Mention, mentionsIn, type WatchedAt, watchedIn } from './sentinels.js';
 import { watchSettings } from './settings-watch.js';
@@ -99,7 +99,7 @@ export function watchNode({ kept, connection, times, clock }: NodeOptions): Node
 
   async function lookAtCluster(signal?: AbortSignal): Promise<Reading<ClusterState>> {
     const [info, nodes] = await Promise.all([ask(signal, 'CLUSTER', 'INFO'), ask(signal, 'CLUSTER', 'NODES')]);
-    if (info.kind !== 'value' || nodes.kind !== 'value') return gap(whyOf(info) ?? whyOf(nodes) ?? '', seen());
+    if (info.kind !== 'value' || nodes.kind !== 'value') return gap(getReplyError(info) ?? getReplyError(nodes) ?? '', seen());
     return known(clusterIn(String(info.value), String(nodes.value), address), seen());
   }
 
@@ -108,7 +108,7 @@ export function watchNode({ kept, connection, times, clock }: NodeOptions): Node
 
   async function lookAtSentinel(signal?: AbortSignal) {
     const reply = await ask(signal, 'SENTINEL', 'MASTERS');
-    if (reply.kind !== 'value') return { watched: gap(whyOf(reply) ?? '', seen()) };
+    if (reply.kind !== 'value') return { watched: gap(getReplyError(reply) ?? '', seen()) };
     const watched = watchedIn(reply.value, address);
     const named = watched.flatMap(({ name, address: primary, flags }) => [
       Promise.resolve([{ address: primary, isDown: isDown(flags.join()) }]),
@@ -124,8 +124,8 @@ export function watchNode({ kept, connection, times, clock }: NodeOptions): Node
       const reply = await ask(signal, 'INFO');
       const reach = reachOf(reply);
       const fields = reply.kind === 'value' ? fieldsIn(String(reply.value)) : null;
-      if (fields) kind = modeOf(fields) === 'sentinel' ? 'sentinel' : 'server';
-      const silent = gap(whyOf(reply) ?? 'it is no server of data', seen());
+      if (fields) kind = getServerMode(fields) === 'sentinel' ? 'sentinel' : 'server';
+      const silent = gap(getReplyError(reply) ?? 'it is no server of data', seen());
       const told =
         fields && (kind === 'sentinel' ? await lookAtSentinel(signal) : await lookAtServer(fields, tier, signal));
       return {
@@ -149,7 +149,7 @@ export function watchNode({ kept, connection, times, clock }: NodeOptions): Node
   };
 }
 
-const whyOf = (reply: Reply): string | null =>
+const getReplyError = (reply: Reply): string | null =>
   reply.kind === 'value' ? null : reply.kind === 'error' ? reply.text : reply.why;
 
 const NO_STREAM = /^0*$/;

@@ -44,7 +44,7 @@ export function watchSettings(first: Settings | null, startMs: number): Settings
       }
       hasWorked = true;
       const now: Settings = Object.fromEntries(values);
-      changes = changesOf(changes, { was: current.known ? current.value : now, now, at });
+      changes = listSettingChanges(changes, { was: current.known ? current.value : now, now, at });
       current = known(now, { at, source });
     },
   };
@@ -63,7 +63,7 @@ interface Step {
  * Lists the changed settings, each with its value from before the first change. A setting that was reverted is not
  * listed.
  */
-function changesOf(known: readonly SettingChange[], { was, now, at }: Step): readonly SettingChange[] {
+function listSettingChanges(known: readonly SettingChange[], { was, now, at }: Step): readonly SettingChange[] {
   return SETTINGS.flatMap((name): SettingChange[] => {
     const old = known.find((change) => change.name === name);
     const [before, after] = [old?.was ?? was[name], now[name]];

@@ -1,9 +1,9 @@
-import { type Finding, fix, ok, unreachable, wordsOf } from '../../../src/domain/finding.js';
+import { type Finding, fix, ok, unreachable, formatFindingError } from '../../../src/domain/finding.js';
 import type { MeetDeps } from '../../../src/subject/onboarding.js';
 import { connectionTo, type RedisAccess } from '../observe/connection.js';
 import { readAccess } from '../open/access.js';
 import { lastInfo, setsIn, watchedAs } from '../picture/look-up.js';
-import { returnOf } from '../picture/persistence.js';
+import { getDataAfterRestart } from '../picture/persistence.js';
 import type { RedisState, Server } from '../picture.js';
 import { PROFILES } from '../profiles.js';
 import type { RedisSettings } from '../settings.js';
@@ -20,7 +20,7 @@ const KNOWN: Readonly<Record<string, RegExp>> = { redis: /^(6\.2|7\.|8\.)/, valk
  */
 export async function examine(settings: RedisSettings, deps: MeetDeps): Promise<readonly Finding[]> {
   const { name, redis } = settings;
-  const access = await readAccess(redis, deps.env).catch((error: unknown) => wordsOf(error));
+  const access = await readAccess(redis, deps.env).catch((error: unknown) => formatFindingError(error));
   if (typeof access === 'string') return [fix(`${name} access`, access)];
   const met = await observeRedisOnce(settings, deps);
   if (!met.known) return [unreachable(`${name} servers`, met.reason)];
@@ -78,7 +78,7 @@ async function runConnectionChecks(
  * replicas discard their data.
  */
 function dataFindings(name: string, picture: RedisState): readonly Finding[] {
-  const isRisk = (server: Server) => lastInfo(server)?.role === 'primary' && returnOf(server) === 'nothing';
+  const isRisk = (server: Server) => lastInfo(server)?.role === 'primary' && getDataAfterRestart(server) === 'nothing';
   return setsIn(picture).flatMap((set) => {
     const primary = picture.servers.find((server) => server.set === set && isRisk(server));
     if (!primary || (lastInfo(primary)?.replicas.length ?? 0) === 0) return [];

@@ -33,7 +33,7 @@ export async function rightsFinding(check: string, server: string, connection: C
     REQUIRED_COMMANDS.map(async (asked) => ({ ...asked, reply: await connection.ask(asked.words) })),
   );
   const refused = replies.filter(({ reply }) => isRefused(reply, /^NOPERM/));
-  const user = await userOf(connection);
+  const user = await fetchUserName(connection);
   if (refused.length > 0) {
     const missing = refused.map(({ right }) => `+${right}`).join(' ');
     const what = refused.map((one) => one.for).join(', ');
@@ -61,7 +61,7 @@ export async function rightsFinding(check: string, server: string, connection: C
 const isRefused = (reply: Reply, why: RegExp): boolean => reply.kind === 'error' && why.test(reply.text);
 
 /** Returns the connection's user name, or `null` if the server does not reveal it. */
-async function userOf(connection: Connection): Promise<string | null> {
+async function fetchUserName(connection: Connection): Promise<string | null> {
   const whoami = await connection.ask(['ACL', 'WHOAMI']);
   if (whoami.kind === 'value') return String(whoami.value);
   // From version 7, the error message itself names the user.

@@ -1,6 +1,6 @@
 import { stringify } from 'yaml';
 import { counted } from '../../../src/domain/render/story.js';
-import { addressOf } from '../../../src/subject/address.js';
+import { parseAddress } from '../../../src/subject/address.js';
 import type { HostSketch, Sketch } from '../../../src/subject/onboarding.js';
 import { lastInfo } from '../picture/look-up.js';
 import type { RedisState } from '../picture.js';
@@ -10,7 +10,7 @@ import type { RedisState } from '../picture.js';
  *
  * @param given - The settings from the command line, which are known to work.
  */
-export function sketchOf(
+export function draftRedisConfig(
   picture: RedisState,
   given: { readonly endpoints: readonly string[] } & Record<string, unknown>,
 ): Sketch {
@@ -25,11 +25,11 @@ export function sketchOf(
       '  # Servers or Sentinels; some are enough: the others are asked of them.',
       '  endpoints:',
       ...all.map((endpoint) => `    - ${endpoint}`),
-      ...(Object.keys(rest).length > 0 ? linesOf(rest) : []),
+      ...(Object.keys(rest).length > 0 ? toYamlLines(rest) : []),
       '  # A user who may only ask; `medic doctor` prints the line that makes it:',
       `  ${password ? '' : '# '}password: { env: REDISCLI_AUTH }`,
     ],
-    hosts: hostsOf(picture),
+    hosts: draftHosts(picture),
     words: [
       counted(servers.length, 'server'),
       ...(sentinels.length > 0 ? [counted(sentinels.length, 'Sentinel')] : []),
@@ -37,21 +37,21 @@ export function sketchOf(
   };
 }
 
-const linesOf = (settings: object): readonly string[] =>
+const toYamlLines = (settings: object): readonly string[] =>
   stringify(settings, { lineWidth: 0 })
     .trimEnd()
     .split('\n')
     .map((line) => `  ${line}`);
 
 /** Drafts the host entries, using Debian's unit names. */
-function hostsOf({ servers, sentinels }: RedisState): HostSketch[] {
+function draftHosts({ servers, sentinels }: RedisState): HostSketch[] {
   const units = [
     ...servers.map((server) => ({
-      ...addressOf(server.address),
+      ...parseAddress(server.address),
       unit: `${lastInfo(server)?.software ?? 'redis'}-server`,
       usual: '6379',
     })),
-    ...sentinels.map(({ address }) => ({ ...addressOf(address), unit: 'redis-sentinel', usual: '26379' })),
+    ...sentinels.map(({ address }) => ({ ...parseAddress(address), unit: 'redis-sentinel', usual: '26379' })),
   ];
   return [...new Set(units.map(({ host }) => host))].map((address) => ({
     address,

@@ -1,5 +1,5 @@
 import { type Finding, fix } from '../../../src/domain/finding.js';
-import { addressOf, addressText } from '../../../src/subject/address.js';
+import { parseAddress, addressText } from '../../../src/subject/address.js';
 import type { Connection } from '../observe/connection.js';
 
 /** The default Sentinel port. Sentinels give a server their name but not their listening port. */
@@ -15,7 +15,7 @@ export async function sentinelsFinding(check: string, connection: Connection): P
   const lines = String(reply.value)
     .split('\n')
     .filter((line) => /\bname=sentinel-\w+-cmd\b/.test(line));
-  const hosts = new Set(lines.map((line) => addressOf(/\baddr=(\S+)/.exec(line)?.[1] ?? '').host));
+  const hosts = new Set(lines.map((line) => parseAddress(/\baddr=(\S+)/.exec(line)?.[1] ?? '').host));
   if (hosts.size === 0) return [];
   const likely = [...hosts].map((host) => `redis://${addressText({ host, port: USUAL_PORT })}`).join(', ');
   return [

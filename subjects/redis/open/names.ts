@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { addressOf, addressText } from '../../../src/subject/address.js';
+import { parseAddress, addressText } from '../../../src/subject/address.js';
 import type { HostSettings } from '../../../src/subject/settings.js';
 import type { Kept } from '../observe/node.js';
 import type { RedisState } from '../picture.js';
@@ -8,7 +8,7 @@ import type { RedisState } from '../picture.js';
 export const namesBy =
   (hosts: readonly HostSettings[]) =>
   (address: string): Target => {
-    const { host, port } = addressOf(address);
+    const { host, port } = parseAddress(address);
     const found = hosts.find((one) => one.address.toLowerCase() === host);
     return addressText({ host: found?.name ?? host, port });
   };
@@ -20,13 +20,13 @@ export const keptIn = (memory: unknown): readonly Kept[] => (Array.isArray(memor
 export const addressesIn = ({ servers, sentinels }: RedisState): readonly string[] =>
   [...servers, ...sentinels].map(({ address }) => address);
 
-export const endpointsOf = (addresses: readonly string[]): Readonly<Record<string, string>> =>
+export const buildEndpointMap = (addresses: readonly string[]): Readonly<Record<string, string>> =>
   Object.fromEntries(addresses.map((address) => [address, 'redis']));
 
 /** Finds a node by its address, or by its host if that host has only one node. */
 export function nodeAt({ servers, sentinels }: RedisState, address: string): Target | null {
   const all = [...servers, ...sentinels];
   const exact = all.find((node) => node.address === address || node.name === address);
-  const there = all.filter((node) => addressOf(node.address).host === addressOf(address).host);
+  const there = all.filter((node) => parseAddress(node.address).host === parseAddress(address).host);
   return exact?.name ?? (there.length === 1 ? (there[0]?.name ?? null) : null);
 }

@@ -1,8 +1,8 @@
 import type { Memory, SubjectRules } from '../../../src/subject/type.js';
 import { fleetRedis } from '../fleet.js';
 import type { RedisSettings } from '../settings.js';
-import { endpointsOf, keptIn, namesBy } from './names.js';
-import { unitsOf } from './units-of.js';
+import { buildEndpointMap, keptIn, namesBy } from './names.js';
+import { mapNodesToUnits } from './units-of.js';
 
 /** Builds the command classifiers for a Redis from the servers that were discovered earlier. */
 export async function rulesOffline({ name, redis, hosts }: RedisSettings, memory: Memory): Promise<SubjectRules> {
@@ -13,8 +13,8 @@ export async function rulesOffline({ name, redis, hosts }: RedisSettings, memory
     address,
     kind: kind ?? ('server' as const),
   }));
-  const units = unitsOf(nodes, hosts);
+  const units = mapNodesToUnits(nodes, hosts);
   const { commandRows, httpRows } = fleetRedis({ name, units: () => units });
   const addresses = [...redis.endpoints, ...kept.map(({ address }) => address)];
-  return { commandRows, httpRows, endpoints: endpointsOf(addresses) };
+  return { commandRows, httpRows, endpoints: buildEndpointMap(addresses) };
 }

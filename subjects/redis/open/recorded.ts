@@ -2,7 +2,7 @@ import type { OpenSubject } from '../../../src/subject/type.js';
 import { fleetRedis } from '../fleet.js';
 import type { RedisState } from '../picture.js';
 import { REDIS } from '../subject.js';
-import { addressesIn, endpointsOf } from './names.js';
+import { addressesIn, buildEndpointMap } from './names.js';
 
 /** Opens a Redis subject backed by a single recorded cluster state. */
 export function openRecorded(picture: RedisState): OpenSubject<RedisState> {
@@ -12,6 +12,6 @@ export function openRecorded(picture: RedisState): OpenSubject<RedisState> {
     subject: units ? fleetRedis({ name: REDIS.name, units: () => units }) : REDIS,
     eyes: { observe: async () => picture, http: async () => silent, close: async () => {} },
     hosts: new Map(),
-    endpoints: () => endpointsOf(addressesIn(picture)),
+    endpoints: () => buildEndpointMap(addressesIn(picture)),
   };
 }

@@ -8,8 +8,8 @@ import type { RedisState } from '../picture.js';
 import { servicesManager } from '../processes.js';
 import type { RedisSettings } from '../settings.js';
 import { readAccess } from './access.js';
-import { addressesIn, endpointsOf, keptIn, namesBy, nodeAt } from './names.js';
-import { unitsOf } from './units-of.js';
+import { addressesIn, buildEndpointMap, keptIn, namesBy, nodeAt } from './names.js';
+import { mapNodesToUnits } from './units-of.js';
 
 /** Timeout for a host query, which has to allow for an SSH login. */
 const LOGIN_MS = 8_000;
@@ -29,10 +29,10 @@ export async function openRedis(settings: RedisSettings, deps: OpenDeps): Promis
     ...{ addresses: redis.endpoints, access: access.current, nameOf: namesBy(known), profile, clock: now },
     kept: keptIn(await memory.read()),
     keep: memory.write,
-    unitsOf: (nodes) => unitsOf(nodes, known),
+    unitsOf: (nodes) => mapNodesToUnits(nodes, known),
     askHosts: (nodes, tier, signal) =>
       observeProcesses({
-        manager: servicesManager(() => (tier === 'placement' ? unitsOf(nodes, known) : [])),
+        manager: servicesManager(() => (tier === 'placement' ? mapNodesToUnits(nodes, known) : [])),
         ...{ hosts, clock: now, timeoutMs: LOGIN_MS, signal },
         otherwise: tier === 'placement' || hosts.size === 0 ? hostless : ONLY_FOR_TICKETS,
       }),
@@ -48,7 +48,7 @@ export async function openRedis(settings: RedisSettings, deps: OpenDeps): Promis
       },
     },
     ...{ hosts, hostless },
-    endpoints: () => endpointsOf([...redis.endpoints, ...(last ? addressesIn(last) : [])]),
+    endpoints: () => buildEndpointMap([...redis.endpoints, ...(last ? addressesIn(last) : [])]),
     nodeAt: (address) => last && nodeAt(last, address),
   };
 }

@@ -1,21 +1,21 @@
-import { addressOf } from '../../../src/subject/address.js';
+import { parseAddress } from '../../../src/subject/address.js';
 import type { HostSettings } from '../../../src/subject/settings.js';
 import type { Service } from '../../shared/processes/manager.js';
-import { serviceOf } from '../../shared/processes/service-of.js';
+import { buildService } from '../../shared/processes/service-of.js';
 import type { Named } from '../observe/compose.js';
 
 /**
  * Maps servers and Sentinels to their units on hosts that Medic can access. If a host has several, each is matched by
  * the port in its unit name, as in `redis-server@6380`. A Sentinel's unit has "sentinel" in its name.
  */
-export const unitsOf = (nodes: readonly Named[], hosts: readonly HostSettings[]): readonly Service[] =>
+export const mapNodesToUnits = (nodes: readonly Named[], hosts: readonly HostSettings[]): readonly Service[] =>
   hosts
     .filter(({ transport }) => transport !== 'none')
     .flatMap((host) => {
-      const here = nodes.filter(({ address }) => addressOf(address).host === host.address.toLowerCase());
+      const here = nodes.filter(({ address }) => parseAddress(address).host === host.address.toLowerCase());
       return here.flatMap((node) => {
         const name = unitFor(node, host.services, here);
-        return name === null ? [] : [serviceOf(host, { node: node.name, name })];
+        return name === null ? [] : [buildService(host, { node: node.name, name })];
       });
     });
 
@@ -26,6 +26,6 @@ function unitFor({ address, kind }: Named, services: readonly string[], here: re
     .map((service) => service.replace(/\.service$/, ''))
     .filter((name) => isOfSentinel(name) === (kind === 'sentinel'));
   const isAlone = here.filter((other) => other.kind === kind).length === 1 && names.length === 1;
-  const byPort = names.find((name) => new RegExp(`(^|\\D)${addressOf(address).port}$`).test(name));
+  const byPort = names.find((name) => new RegExp(`(^|\\D)${parseAddress(address).port}$`).test(name));
   return byPort ?? (isAlone ? (names[0] ?? null) : null);
 }

@@ -7,6 +7,6 @@ export const serverIn = (target: Target): Target => target.split(' ', 1)[0] ?? '
 export const settingIn = (target: Target): string => target.slice(serverIn(target).length + 1);
 
 /** Returns the change to a setting, or `null` if it still has the value that Medic first saw. */
-export const changeOf = ({ servers }: RedisState, target: Target): SettingChange | null =>
+export const findSettingChange = ({ servers }: RedisState, target: Target): SettingChange | null =>
   servers.find(({ name }) => name === serverIn(target))?.changes.find((change) => change.name === settingIn(target)) ??
   null;

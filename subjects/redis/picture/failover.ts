@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { RedisState, Server } from '../picture.js';
-import { ageIn, lastInfo, limitsOf, primariesOf, serversOf, watchedAs } from './look-up.js';
+import { ageIn, lastInfo, getLimits, listPrimaries, listServersInSet, watchedAs } from './look-up.js';
 
 /** The failover status of a replica set. */
 export type Failover =
@@ -17,13 +17,13 @@ export type Failover =
  * Returns a set's failover status. Medic waits for a Sentinel or Redis Cluster failover, because acting in the meantime
  * would interfere with it.
  */
-export function failoverOf(picture: RedisState, set: Target): Failover {
-  if (primariesOf(picture, set).length > 0) return { kind: 'none' };
-  const servers = serversOf(picture, set);
+export function getFailoverStatus(picture: RedisState, set: Target): Failover {
+  if (listPrimaries(picture, set).length > 0) return { kind: 'none' };
+  const servers = listServersInSet(picture, set);
   if (servers.length === 1) return { kind: 'by-hand', why: 'it has no replica that could take over' };
-  const silentMs = Math.max(0, ...servers.map((server) => silenceOf(picture, server)));
+  const silentMs = Math.max(0, ...servers.map((server) => getUnresponsiveMs(picture, server)));
   const [watched] = watchedAs(picture, set);
-  const { failoverMs } = limitsOf(picture);
+  const { failoverMs } = getLimits(picture);
   if (watched) {
     const isUnderWay = watched.flags.includes('failover_in_progress');
     const dueMs = watched.downAfterMs + (isUnderWay ? watched.failoverTimeoutMs : failoverMs);
@@ -35,7 +35,7 @@ export function failoverOf(picture: RedisState, set: Target): Failover {
   return { kind: 'by-hand', why: 'no Sentinel that Medic knows watches it' };
 }
 
-const silenceOf = (picture: RedisState, { reach }: Server): number =>
+const getUnresponsiveMs = (picture: RedisState, { reach }: Server): number =>
   reach.known && reach.value.kind === 'silent' ? ageIn(picture, reach.value.since) : 0;
 
 /**
@@ -43,7 +43,7 @@ const silenceOf = (picture: RedisState, { reach }: Server): number =>
  * data.
  */
 export function bestReplica(picture: RedisState, set: Target): Server | null {
-  const able = serversOf(picture, set).filter(
+  const able = listServersInSet(picture, set).filter(
     ({ info }) =>
       info.known && info.value.role === 'replica' && !info.value.isLoading && !info.value.primary?.isSyncing,
   );

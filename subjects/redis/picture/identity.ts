@@ -1,19 +1,19 @@
 import type { BasisFact } from '../../../src/domain/approval/proposal.js';
 import type { Target } from '../../../src/domain/ids.js';
 import type { RedisState } from '../picture.js';
-import { changeOf, serverIn } from './changes.js';
-import { lastInfo, serverNamed, witnessOf } from './look-up.js';
+import { findSettingChange, serverIn } from './changes.js';
+import { lastInfo, serverNamed, getProcessStatus } from './look-up.js';
 
 /**
  * Identifies a server by its role and its process. The process is identified by the host's status, or otherwise by the
  * server's run ID.
  */
-export function identityOf(picture: RedisState, target: Target): readonly BasisFact[] {
+export function getIdentityFacts(picture: RedisState, target: Target): readonly BasisFact[] {
   const name = serverIn(target);
   const server = serverNamed(picture, name);
   const info = server && lastInfo(server);
-  const witness = witnessOf(picture, name);
-  const change = changeOf(picture, target);
+  const witness = getProcessStatus(picture, name);
+  const change = findSettingChange(picture, target);
   const process = witness.known
     ? `${witness.value.state}, started ${witness.value.startedAt}`
     : (info?.runId ?? 'unknown');

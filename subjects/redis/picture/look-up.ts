@@ -4,7 +4,7 @@ import type { ProcessStatus } from '../../shared/processes/status.js';
 import type { Reach, RedisState, Sentinel, Server, ServerInfo, Watched } from '../picture.js';
 import { PROFILES, type RedisLimits } from '../profiles.js';
 
-export const limitsOf = ({ profile }: RedisState): RedisLimits => PROFILES[profile].limits;
+export const getLimits = ({ profile }: RedisState): RedisLimits => PROFILES[profile].limits;
 
 export const serverNamed = ({ servers }: RedisState, name: Target): Server | null =>
   servers.find((server) => server.name === name) ?? null;
@@ -14,7 +14,7 @@ export const nodeNamed = ({ servers, sentinels }: RedisState, name: Target): Ser
   [...servers, ...sentinels].find((node) => node.name === name) ?? null;
 
 /** Returns the process status of a server or Sentinel, as reported by its host. */
-export const witnessOf = (picture: RedisState, name: Target): Reading<ProcessStatus> =>
+export const getProcessStatus = (picture: RedisState, name: Target): Reading<ProcessStatus> =>
   nodeNamed(picture, name)?.witness ?? buildUnknownNodeGap(picture, name);
 
 const buildUnknownNodeGap = ({ at }: RedisState, name: Target): Gap =>
@@ -33,12 +33,12 @@ export const lastInfo = ({ info, before }: Server): ServerInfo | null => (info.k
 /** Lists the distinct replica set names. */
 export const setsIn = ({ servers }: RedisState): readonly Target[] => [...new Set(servers.map(({ set }) => set))];
 
-export const serversOf = ({ servers }: RedisState, set: Target): readonly Server[] =>
+export const listServersInSet = ({ servers }: RedisState, set: Target): readonly Server[] =>
   servers.filter((server) => server.set === set);
 
 /** Lists the servers of a set that are currently primaries. */
-export const primariesOf = (picture: RedisState, set: Target): readonly Server[] =>
-  serversOf(picture, set).filter(({ info }) => info.known && info.value.role === 'primary');
+export const listPrimaries = (picture: RedisState, set: Target): readonly Server[] =>
+  listServersInSet(picture, set).filter(({ info }) => info.known && info.value.role === 'primary');
 
 /** Returns the Sentinels' views of a set. The list is empty if no Sentinel monitors it. */
 export const watchedAs = ({ sentinels }: RedisState, set: Target): readonly Watched[] =>

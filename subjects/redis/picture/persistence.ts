@@ -1,5 +1,5 @@
 import type { RedisState, Server } from '../picture.js';
-import { lastInfo, serversOf } from './look-up.js';
+import { lastInfo, listServersInSet } from './look-up.js';
 
 /** The data that a server recovers when it restarts. */
 export type Return = 'all' | 'older' | 'nothing' | 'unknown';
@@ -8,7 +8,7 @@ export type Return = 'all' | 'older' | 'nothing' | 'unknown';
  * Determines which data survives a restart. The AOF has everything but the last second. A snapshot has the data from
  * when it was taken.
  */
-export function returnOf(server: Server): Return {
+export function getDataAfterRestart(server: Server): Return {
   const info = lastInfo(server);
   if (!info) return 'unknown';
   const { isAofOn, isAofFailing } = info.persistence;
@@ -30,10 +30,10 @@ const RETURNS: Readonly<Record<Return, string>> = {
  * own data and copy whatever it comes back with.
  */
 export function whyNotStart(picture: RedisState, server: Server): string | null {
-  if (lastInfo(server)?.role === 'replica' || returnOf(server) === 'all') return null;
-  const others = serversOf(picture, server.set).filter(({ name }) => name !== server.name);
+  if (lastInfo(server)?.role === 'replica' || getDataAfterRestart(server) === 'all') return null;
+  const others = listServersInSet(picture, server.set).filter(({ name }) => name !== server.name);
   if (others.some(({ info }) => info.known && info.value.role === 'primary')) return null;
   const holder = others.find((other) => (lastInfo(other)?.keys ?? 1) > 0);
   if (!holder) return null;
-  return `${server.name} would come back ${RETURNS[returnOf(server)]}, and ${holder.name} would follow it and lose what it holds: fail over first`;
+  return `${server.name} would come back ${RETURNS[getDataAfterRestart(server)]}, and ${holder.name} would follow it and lose what it holds: fail over first`;
 }

@@ -3,7 +3,7 @@ import type { Verdict } from '../../../src/domain/monitor/reading.js';
 import type { Group, Member, QuorumState } from '../../../src/policy/quorum-picture.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';
 import type { RedisState, Sentinel, Server } from '../picture.js';
-import { doesAnswer, isSilent, lastInfo, serversOf, setsIn } from './look-up.js';
+import { doesAnswer, isSilent, lastInfo, listServersInSet, setsIn } from './look-up.js';
 
 /**
  * Builds the groups and members for the quorum check. Each replica set must keep one server. The Sentinels need a
@@ -21,14 +21,14 @@ export function buildQuorumState(picture: RedisState): QuorumState {
       ),
       ...majority('primaries', primariesOfCluster(picture)),
     ],
-    members: [...servers, ...sentinels].map(memberOf),
+    members: [...servers, ...sentinels].map(toQuorumMember),
     gap: servers.length === 0 ? 'no server is known' : null,
   };
 }
 
 /** Builds the group for a replica set. A replica that is in a full sync or has lost its link is not a reliable copy. */
 function copiesGroup(picture: RedisState, set: Target): Group {
-  const servers = serversOf(picture, set);
+  const servers = listServersInSet(picture, set);
   return {
     id: `copies of ${set}`,
     voters: servers.map(({ name }) => name),
@@ -51,11 +51,11 @@ function primariesOfCluster({ cluster, servers }: RedisState): readonly Target[]
   return owners.map(({ address }) => servers.find((server) => server.address === address)?.name ?? address);
 }
 
-const memberOf = (node: Server | Sentinel): Member => ({
+const toQuorumMember = (node: Server | Sentinel): Member => ({
   id: node.name,
   aka: [node.address].filter((address) => address !== node.name),
   alive: isAlive(node),
-  impaired: troubleOf(node),
+  impaired: describeImpairment(node),
 });
 
 /**
@@ -67,7 +67,7 @@ function isAlive(node: Server | Sentinel): Verdict {
   return isSilent(node) && node.witness.known && node.witness.value.state !== 'running' ? 'no' : 'unknown';
 }
 
-function troubleOf(node: Server | Sentinel): string | null {
+function describeImpairment(node: Server | Sentinel): string | null {
   const { name, reach, witness } = node;
   if (witness.known && witness.value.state !== 'running') return `${name} ${describeProcessStatus(witness.value)}`;
   if (reach.known && reach.value.kind !== 'answers') return `${name} does not answer (${reach.value.why})`;

@@ -12,7 +12,7 @@ export interface RefusedWrites {
  * Returns the reason a primary is rejecting writes, based on its own state or on recent client errors. Returns `null`
  * if it accepts writes.
  */
-export function refusalOf(server: Server): RefusedWrites | null {
+export function getWriteRefusal(server: Server): RefusedWrites | null {
   const { info, lately, settings } = server;
   if (!info.known || info.value.role !== 'primary') return null;
   const { memory, persistence, goodReplicas } = info.value;

@@ -4,14 +4,14 @@ import { counted } from '../../../src/domain/render/story.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';
 import { formatAge } from '../../shared/verdicts/age.js';
 import type { RedisState, Sentinel, Server } from '../picture.js';
-import { doesAnswer, isSilent, lastInfo, primariesOf, serversOf, setsIn, watchedAs } from './look-up.js';
-import { refusalOf } from './refusals.js';
+import { doesAnswer, isSilent, lastInfo, listPrimaries, listServersInSet, setsIn, watchedAs } from './look-up.js';
+import { getWriteRefusal } from './refusals.js';
 import { formatBytes } from './words.js';
 
 const MAX_LINES = 12;
 
 /** Summarises the state in at most 12 lines: how many nodes respond, any problems, then each set's roles and data. */
-export function summaryOf(picture: RedisState): readonly string[] {
+export function summarizeRedisState(picture: RedisState): readonly string[] {
   const { servers, sentinels } = picture;
   const amiss = [...servers, ...sentinels].filter((node) => !doesAnswer(node)).map(describeUnresponsiveNode);
   const lines = [
@@ -19,7 +19,7 @@ export function summaryOf(picture: RedisState): readonly string[] {
     ...amiss,
     ...describeCluster(picture),
     ...setsIn(picture)
-      .filter((set) => serversOf(picture, set).some(lastInfo))
+      .filter((set) => listServersInSet(picture, set).some(lastInfo))
       .map((set) => describeReplicaSet(picture, set)),
   ];
   const changes = servers.flatMap(({ name, changes: all }) =>
@@ -59,10 +59,10 @@ function describeCluster({ cluster }: RedisState): readonly string[] {
 
 /** Describes a set's primary with its key count and memory, its replicas, and its Sentinel name. */
 function describeReplicaSet(picture: RedisState, set: Target): string {
-  const primaries = primariesOf(picture, set).map((server) => `${server.name} takes writes (${describeServerData(server)})`);
-  const replicas = serversOf(picture, set).filter(({ info }) => info.known && info.value.role === 'replica');
+  const primaries = listPrimaries(picture, set).map((server) => `${server.name} takes writes (${describeServerData(server)})`);
+  const replicas = listServersInSet(picture, set).filter(({ info }) => info.known && info.value.role === 'replica');
   const [watched] = watchedAs(picture, set);
-  const isAnyUnread = serversOf(picture, set).some((server) => !server.info.known && !isSilent(server));
+  const isAnyUnread = listServersInSet(picture, set).some((server) => !server.info.known && !isSilent(server));
   const noPrimary = isAnyUnread ? `the primary of ${set} is unknown` : `nobody of ${set} takes writes`;
   return [
     ...(primaries.length > 0 ? primaries : [noPrimary]),
@@ -76,7 +76,7 @@ function describeServerData(server: Server): string {
   if (!info) return 'it says nothing';
   const { usedBytes, maxBytes } = info.memory;
   const memory = `${formatBytes(usedBytes)}${maxBytes > 0 ? ` of ${formatBytes(maxBytes)}` : ''}`;
-  const refusal = refusalOf(server);
+  const refusal = getWriteRefusal(server);
   return [`${counted(info.keys, 'key')}`, memory, ...(refusal ? [`refuses them: ${refusal.words}`] : [])].join(', ');
 }
 

@@ -5,30 +5,30 @@ import type { NodeFacts } from '../../shared/processes/assess.js';
 import { getReportedLog, getReportedStatus } from '../../shared/processes/told.js';
 import { doesAnswer, nodeNamed } from '../picture/look-up.js';
 import type { RedisState } from '../picture.js';
-import { managerOf, processOf } from '../processes.js';
+import { getProcessManager, getProcessCommands } from '../processes.js';
 
 export type RedisFacts = Facts<RedisState>;
 
 /** Collects the host's process status and the result from Medic's client for one server or Sentinel. */
-export function factsOf(facts: RedisFacts, node: Target): NodeFacts {
+export function getNodeFacts(facts: RedisFacts, node: Target): NodeFacts {
   const { picture, pictureId } = facts;
   const found = nodeNamed(picture, node);
   return {
     ...{ node, pictureId },
-    host: getReportedStatus(facts, managerOf(picture), processOf(picture, node).status),
+    host: getReportedStatus(facts, getProcessManager(picture), getProcessCommands(picture, node).status),
     doesAnswer: found !== null && doesAnswer(found),
   };
 }
 
 /** Returns the last lines of a node's log. */
-export const logOf = (facts: RedisFacts, node: Target) =>
-  getReportedLog(facts, managerOf(facts.picture), processOf(facts.picture, node).log);
+export const getNodeLog = (facts: RedisFacts, node: Target) =>
+  getReportedLog(facts, getProcessManager(facts.picture), getProcessCommands(facts.picture, node).log);
 
 /**
  * Returns the evidence ID of a server's response, to cite alongside the cluster state that shows the same. Returns
  * `null` if the query did not succeed.
  */
-export function citationOf(facts: RedisFacts, call: HttpCall): EvidenceId | null {
+export function getEvidenceId(facts: RedisFacts, call: HttpCall): EvidenceId | null {
   const answer = facts.answer(call);
   return answer && answer.evidence.exit === 200 ? answer.evidence.id : null;
 }

@@ -4,13 +4,13 @@ import type { Assessment, CandidateCause } from '../../../src/subject/protocol.j
 import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
 import { redisCall } from '../commands.js';
-import { changeOf, settingTarget } from '../picture/changes.js';
-import { lastInfo, primariesOf, serverNamed } from '../picture/look-up.js';
-import { refusalOf } from '../picture/refusals.js';
+import { findSettingChange, settingTarget } from '../picture/changes.js';
+import { lastInfo, listPrimaries, serverNamed } from '../picture/look-up.js';
+import { getWriteRefusal } from '../picture/refusals.js';
 import { formatBytes } from '../picture/words.js';
 import type { RedisState, Server, SettingName } from '../picture.js';
-import { processOf } from '../processes.js';
-import { citationOf, logOf, type RedisFacts } from './answers.js';
+import { getProcessCommands } from '../processes.js';
+import { getEvidenceId, getNodeLog, type RedisFacts } from './answers.js';
 import { putBack } from './cures.js';
 
 type RedisCandidate = CandidateCause<RedisState>;
@@ -26,11 +26,11 @@ export const listWriteCandidates = (name: Target, picture: RedisState): readonly
   ]),
   ofServer({ cause: 'memory-full', target: name, section: 'memory' }, (server) => {
     const { usedBytes, maxBytes } = lastInfo(server)?.memory ?? { usedBytes: 0, maxBytes: 0 };
-    const isFull = refusalOf(server)?.kind === 'memory' || (server.lately?.evictedKeys ?? 0) > 0;
+    const isFull = getWriteRefusal(server)?.kind === 'memory' || (server.lately?.evictedKeys ?? 0) > 0;
     return { isSo: isFull, words: `${formatBytes(usedBytes)} of ${formatBytes(maxBytes)} are used` };
   }),
   ofServer({ cause: 'replicas-missing', target: name, section: 'replication' }, (server) => ({
-    isSo: refusalOf(server)?.kind === 'replicas',
+    isSo: getWriteRefusal(server)?.kind === 'replicas',
     words: `${lastInfo(server)?.replicas.length ?? 0} replicas follow`,
   })),
   diskRefuses(name),
@@ -59,8 +59,8 @@ export const listClientCandidates = (name: Target, picture: RedisState): readonl
  * the relevant settings come from its primary.
  */
 export function listReplicationCandidates(name: Target, picture: RedisState): readonly RedisCandidate[] {
-  const primary = primariesOf(picture, serverNamed(picture, name)?.set ?? name)[0]?.name ?? name;
-  const { log } = processOf(picture, name);
+  const primary = listPrimaries(picture, serverNamed(picture, name)?.set ?? name)[0]?.name ?? name;
+  const { log } = getProcessCommands(picture, name);
   const resyncs = ofServer({ cause: 'resync-loop', target: name, by: primary, section: 'stats' }, (server) => {
     const times = server.lately?.fullSyncs ?? 0;
     return { isSo: times > 1, words: `${primary} sent everything ${times} times lately` };
@@ -72,7 +72,7 @@ export function listReplicationCandidates(name: Target, picture: RedisState): re
       looks: [...resyncs.looks, log],
       assess(facts) {
         const assessed = resyncs.assess(facts);
-        const said = logOf(facts, name).value?.lines.findLast((line) => /can't|error|fail|closed/i.test(line));
+        const said = getNodeLog(facts, name).value?.lines.findLast((line) => /can't|error|fail|closed/i.test(line));
         return said ? { ...assessed, because: `${assessed.because}; its log: ${said.slice(0, MAX_MESSAGE_CHARS)}` } : assessed;
       },
     },
@@ -115,7 +115,7 @@ function ofServer(
       const server = serverNamed(facts.picture, by);
       if (!server?.info.known) return open(0.2, `${by} says nothing`);
       const { isSo, words } = signOf(server);
-      const grounds = [citationOf(facts, ask), facts.pictureId];
+      const grounds = [getEvidenceId(facts, ask), facts.pictureId];
       if (!isSo) return refuted(words, { against: grounds });
       return hasChange(facts, name, by)
         ? open(0.5, `${words}, since a setting was changed`, { for: grounds })
@@ -142,7 +142,7 @@ const EXPLAINED: Partial<Record<CauseName, readonly SettingName[]>> = {
 };
 
 const hasChange = ({ picture }: RedisFacts, name: CauseName, target: Target): boolean =>
-  (EXPLAINED[name] ?? []).some((setting) => changeOf(picture, settingTarget({ name: target }, setting)) !== null);
+  (EXPLAINED[name] ?? []).some((setting) => findSettingChange(picture, settingTarget({ name: target }, setting)) !== null);
 
 /** Returns a candidate cause for each of the given settings that was changed. */
 const changedSettings = (
@@ -160,8 +160,8 @@ const changedSettings = (
         claim: `somebody changed ${change.name} of ${name}`,
         looks: [ask],
         assess(facts) {
-          const grounds = [citationOf(facts, ask), facts.pictureId];
-          const now = changeOf(facts.picture, target);
+          const grounds = [getEvidenceId(facts, ask), facts.pictureId];
+          const now = findSettingChange(facts.picture, target);
           if (!now) return refuted(`${change.name} is what it was`, { against: grounds });
           return supported(0.9, `${change.name} is \`${now.now}\` since ${now.at}, and was \`${now.was}\``, {
             for: grounds,

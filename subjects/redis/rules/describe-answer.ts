@@ -3,7 +3,7 @@ import type { ProcessManager } from '../../shared/processes/manager.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';
 
 /** Implements `Subject.describeAnswer` for responses from hosts and Sentinels. Other responses need no summary. */
-export const describeAnswerOf =
+export const createResponseDescriber =
   (manager: ProcessManager) =>
   (call: Call, body: string): string | null => {
     if (call.kind === 'http') return call.path === '/SENTINEL/MASTERS' ? describeSentinelMasters(body) : null;

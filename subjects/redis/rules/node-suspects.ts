@@ -7,19 +7,19 @@ import { describeProcessStatus } from '../../shared/processes/status.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
 import { redisCall } from '../commands.js';
-import { bestReplica, failoverOf } from '../picture/failover.js';
+import { bestReplica, getFailoverStatus } from '../picture/failover.js';
 import { nodeNamed, serverNamed, watchedAs } from '../picture/look-up.js';
 import { whyNotStart } from '../picture/persistence.js';
 import type { Reach, RedisState } from '../picture.js';
-import { processOf } from '../processes.js';
-import { citationOf, factsOf, logOf, type RedisFacts } from './answers.js';
+import { getProcessCommands } from '../processes.js';
+import { getEvidenceId, getNodeFacts, getNodeLog, type RedisFacts } from './answers.js';
 import { resume, start, takeOver } from './cures.js';
 
 type RedisCandidate = CandidateCause<RedisState>;
 
 /** Lists the mutually exclusive reasons why a server or Sentinel may not be responding, most likely first. */
 export function listNodeCandidates(node: Target, picture: RedisState): readonly RedisCandidate[] {
-  const { status, log } = processOf(picture, node);
+  const { status, log } = getProcessCommands(picture, node);
   const suspect = (name: CauseName, claim: string, assess: RedisCandidate['assess']): RedisCandidate => ({
     ...{ cause: { class: name, target: node }, claim, looks: [status, redisCall(node, 'PING')] },
     assess: (facts) => fromOutside(facts, node, name, assess(facts)),
@@ -27,14 +27,14 @@ export function listNodeCandidates(node: Target, picture: RedisState): readonly 
   return [
     {
       ...suspect('process-dead', `the process of ${node} died`, (facts) =>
-        inItsTurn(facts, node, assessDead(factsOf(facts, node))),
+        inItsTurn(facts, node, assessDead(getNodeFacts(facts, node))),
       ),
       cure: start(node),
     },
     ...(serverNamed(picture, node) ? [primaryLost(node, picture)] : []),
     {
       ...suspect('stopped-by-request', `somebody stopped ${node} on purpose`, (facts) =>
-        assessStopped(factsOf(facts, node)),
+        assessStopped(getNodeFacts(facts, node)),
       ),
       ending: {
         conclusion: 'expected',
@@ -44,7 +44,7 @@ export function listNodeCandidates(node: Target, picture: RedisState): readonly 
     },
     {
       ...suspect('process-frozen', `the process of ${node} is there but does not run`, (facts) =>
-        inItsTurn(facts, node, assessFrozen(factsOf(facts, node))),
+        inItsTurn(facts, node, assessFrozen(getNodeFacts(facts, node))),
       ),
       cure: resume(node),
     },
@@ -53,7 +53,7 @@ export function listNodeCandidates(node: Target, picture: RedisState): readonly 
       looks: [status, log],
     },
     suspect('cut-off', `${node} runs, but does not answer here`, (facts) =>
-      assessCutOff(factsOf(facts, node), facts.picture.at),
+      assessCutOff(getNodeFacts(facts, node), facts.picture.at),
     ),
     suspect('access-refused', `${node} does not let Medic in`, (facts) => assessAccess(facts, node)),
     suspect('slow-commands', `a script keeps the clients of ${node} waiting`, (facts) => assessBusy(facts, node)),
@@ -68,7 +68,7 @@ function inItsTurn({ picture }: RedisFacts, node: Target, assessed: Assessment):
   const server = serverNamed(picture, node);
   if (assessed.status !== 'supported' || !server) return assessed;
   const grounds = { for: assessed.for };
-  const failover = failoverOf(picture, server.set);
+  const failover = getFailoverStatus(picture, server.set);
   if (failover.kind === 'awaited') return tooEarly(0.6, `${assessed.because}; ${failover.why}`, grounds);
   const why = assessed.because.includes('paused') ? null : whyNotStart(picture, server);
   return why ? supported(0.7, `${assessed.because}; ${why}`, grounds) : assessed;
@@ -86,8 +86,8 @@ function primaryLost(node: Target, picture: RedisState): RedisCandidate {
     claim: `${node} was the primary, and no replica took over`,
     looks: [ask],
     assess: (facts) => {
-      const grounds = [facts.pictureId, citationOf(facts, ask)];
-      const failover = failoverOf(facts.picture, set);
+      const grounds = [facts.pictureId, getEvidenceId(facts, ask)];
+      const failover = getFailoverStatus(facts.picture, set);
       if (failover.kind === 'none') return refuted('a server takes writes', { against: grounds });
       if (failover.kind === 'awaited') return tooEarly(0.5, failover.why, { for: grounds });
       const holder = bestReplica(facts.picture, set);
@@ -104,10 +104,10 @@ function primaryLost(node: Target, picture: RedisState): RedisCandidate {
 }
 
 function assessLoop(facts: RedisFacts, node: Target): Assessment {
-  const { host } = factsOf(facts, node);
+  const { host } = getNodeFacts(facts, node);
   if (!host.value) return open(0.2, host.why);
   const words = `the host shows ${node} ${describeProcessStatus(host.value)}`;
-  const log = logOf(facts, node);
+  const log = getNodeLog(facts, node);
   const crash = describeCrashLoop(host.value, host.value.starts ?? 1 + (log.value?.restarts ?? 0));
   if (crash === null) return refuted(words, { against: [host.id] });
   return supported(0.95, `${words}, ${crash}; its log: ${log.value?.lines.at(-1)?.slice(0, 200) ?? log.why}`, {

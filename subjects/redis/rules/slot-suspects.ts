@@ -4,7 +4,7 @@ import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
 import { redisCall } from '../commands.js';
 import { doesAnswer, isSilent } from '../picture/look-up.js';
 import type { RedisState } from '../picture.js';
-import { citationOf } from './answers.js';
+import { getEvidenceId } from './answers.js';
 import { listNodeCandidates } from './node-suspects.js';
 
 /** Lists the candidate causes for slots without an owner. Usually their server and all its replicas are down. */
@@ -17,7 +17,7 @@ export function listSlotCandidates(target: Target, picture: RedisState): readonl
     looks: [ask],
     assess(facts) {
       const { cluster, servers } = facts.picture;
-      const grounds = [citationOf(facts, ask), facts.pictureId];
+      const grounds = [getEvidenceId(facts, ask), facts.pictureId];
       if (!cluster?.known) return open(0.2, 'no node tells of the cluster');
       const { uncoveredSlots } = cluster.value;
       if (uncoveredSlots === 0) return refuted('each slot has an owner', { against: grounds });

@@ -48,7 +48,7 @@ export function roundTripsIn(output: string): RoundTrips | null {
   const byAddress = new Map<string, Socket[]>();
   for (const socket of socketsIn(output))
     byAddress.set(socket.address, [...(byAddress.get(socket.address) ?? []), socket]);
-  const all = [...byAddress].map(([address, sockets]) => roundTripOf(address, sockets));
+  const all = [...byAddress].map(([address, sockets]) => buildRoundTrip(address, sockets));
   const times = all.flatMap(({ ms }) => ms ?? []).sort((a, b) => a - b);
   if (all.length === 0) return null;
   const resending = [...byAddress.values()].filter((sockets) => sockets.some(({ resends }) => resends)).length;
@@ -68,9 +68,9 @@ const socketsIn = (output: string): readonly Socket[] =>
     return [{ state, address, rttMs: rtt === undefined ? null : Number(rtt), resends: / retrans:[1-9]/.test(told) }];
   });
 
-function roundTripOf(address: string, sockets: readonly Socket[]): RoundTrip {
+function buildRoundTrip(address: string, sockets: readonly Socket[]): RoundTrip {
   const times = sockets.flatMap(({ rttMs }) => rttMs ?? []);
-  const hears = hearsOf(sockets);
+  const hears = detectHandshakeFailure(sockets);
   return { address, ms: times.length > 0 ? Math.min(...times) : null, ...(hears && { hears }) };
 }
 
@@ -78,12 +78,12 @@ function roundTripOf(address: string, sockets: readonly Socket[]): RoundTrip {
  * Detects failing handshakes with a peer. A normal handshake briefly looks the same, so this applies only if there is
  * no healthy connection to the peer.
  */
-function hearsOf(sockets: readonly Socket[]): RoundTrip['hears'] {
+function detectHandshakeFailure(sockets: readonly Socket[]): RoundTrip['hears'] {
   const is = (state: string) => sockets.some((socket) => socket.state === state);
   if (sockets.some(({ rttMs, resends }) => rttMs !== null && !resends)) return undefined;
   if (is('SYN-RECV')) return 'calls';
   return is('SYN-SENT') ? 'nothing' : undefined;
 }
 
-const troubleOf = ({ ms, hears }: RoundTrip): number => (hears ? Number.MAX_VALUE : (ms ?? 0));
-const byTrouble = (a: RoundTrip, b: RoundTrip): number => troubleOf(b) - troubleOf(a);
+const getSeverityScore = ({ ms, hears }: RoundTrip): number => (hears ? Number.MAX_VALUE : (ms ?? 0));
+const byTrouble = (a: RoundTrip, b: RoundTrip): number => getSeverityScore(b) - getSeverityScore(a);

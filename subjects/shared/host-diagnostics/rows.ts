@@ -3,7 +3,7 @@ import type { Service } from '../processes/manager.js';
 import { readIptablesMatches } from './firewall/iptables-matches.js';
 import { SAFE_NFT_RULE } from './firewall/nftables.js';
 import { RELOAD } from './setting.js';
-import { asideOf, isStray } from './volume.js';
+import { getHoldingPath, isStray } from './volume.js';
 
 /**
  * Classifiers for commands that remove host faults or roll those removals back. Other uses of these programs fall
@@ -26,7 +26,7 @@ const buildQueueClassifiers = (services: () => readonly Service[]): readonly Com
     program,
     classify({ words }, host) {
       if (words.some(({ dynamic, multi }) => dynamic || multi)) return null;
-      const [, verb] = QUEUE.exec(textOf(words)) ?? [];
+      const [, verb] = QUEUE.exec(joinWords(words)) ?? [];
       if (verb === undefined) return null;
       const influence = { touches: nodesOn(services(), host), takesAway: [] };
       return { kind: 'mutate', influence, reversible: true, restorative: verb === 'del' };
@@ -41,8 +41,8 @@ const buildMoveClassifiers = (services: () => readonly Service[]): readonly Comm
     program,
     classify({ words }, host) {
       if (words.some(({ dynamic, multi }) => dynamic || multi)) return null;
-      const [, from = '', to = ''] = MOVE.exec(textOf(words)) ?? [];
-      const isAside = isStray(from, []) && isStray(to, []) && (to === asideOf(from) || from === asideOf(to));
+      const [, from = '', to = ''] = MOVE.exec(joinWords(words)) ?? [];
+      const isAside = isStray(from, []) && isStray(to, []) && (to === getHoldingPath(from) || from === getHoldingPath(to));
       if (!isAside) return null;
       const influence = { touches: nodesOn(services(), host), takesAway: [] };
       return { kind: 'mutate', influence, reversible: true, restorative: false };
@@ -55,7 +55,7 @@ const MOVE = /^(?:sudo -n )?mv -n (\S+) (\S+)$/;
 const RELOAD_CLASSIFIERS: readonly CommandClassifier[] = ['sudo', 'systemctl'].map((program) => ({
   program,
   classify({ words }) {
-    if (textOf(words).replace(/^sudo -n /, '') !== RELOAD) return null;
+    if (joinWords(words).replace(/^sudo -n /, '') !== RELOAD) return null;
     return { kind: 'mutate', influence: { touches: [], takesAway: [] }, reversible: true, restorative: false };
   },
 }));
@@ -69,7 +69,7 @@ const buildIptablesClassifiers = (services: () => readonly Service[]): readonly 
     program,
     classify({ words }, host) {
       if (words.some(({ dynamic, multi }) => dynamic || multi)) return null;
-      const [head, verb] = CHANGE.exec(textOf(words)) ?? [];
+      const [head, verb] = CHANGE.exec(joinWords(words)) ?? [];
       const rule = words.slice(head?.trimEnd().split(' ').length).map(({ text }) => text);
       if (verb === undefined || !isDropOrQueueRule(rule)) return null;
       const nodes = nodesOn(services(), host);
@@ -102,7 +102,7 @@ const buildNftClassifiers = (services: () => readonly Service[]): readonly Comma
   ['sudo', 'nft'].map((program) => ({
     program,
     classify({ words }, host) {
-      if (words.some(({ dynamic, multi }) => dynamic || multi) || !isNftChange(textOf(words))) return null;
+      if (words.some(({ dynamic, multi }) => dynamic || multi) || !isNftChange(joinWords(words))) return null;
       const nodes = nodesOn(services(), host);
       return { kind: 'mutate', influence: { touches: nodes, takesAway: nodes }, reversible: true, restorative: false };
     },
@@ -114,4 +114,4 @@ const NFT_ADD = /^(?:sudo -n )?nft (?:add|insert) rule(?: \w[\w.-]*){3} (?!(?:.*
 const isNftChange = (command: string): boolean =>
   NFT_DELETE.test(command) || SAFE_NFT_RULE.test(NFT_ADD.exec(command)?.[1] ?? '');
 
-const textOf = (words: readonly Word[]): string => words.map(({ text }) => text).join(' ');
+const joinWords = (words: readonly Word[]): string => words.map(({ text }) => text).join(' ');

@@ -65,5 +65,5 @@ export const straysIn = (output: string, { data }: Volume): readonly StrayFile[]
 export const ASIDE = '/var/tmp';
 
 /** Builds a move command that never overwrites a file. It must be run as root. */
-export const moveOf = (from: string, to: string): string => `mv -n ${from} ${to}`;
-export const asideOf = (path: string): string => `${ASIDE}/${path.slice(path.lastIndexOf('/') + 1)}`;
+export const buildMoveCommand = (from: string, to: string): string => `mv -n ${from} ${to}`;
+export const getHoldingPath = (path: string): string => `${ASIDE}/${path.slice(path.lastIndexOf('/') + 1)}`;

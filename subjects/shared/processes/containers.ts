@@ -1,7 +1,7 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import { CONTINUE, buildContainerClassifiers } from './containers/rows.js';
 import { containersIn, statusOfContainer } from './containers/show.js';
-import { linesOf, type ProcessCommands, type ProcessManager, type Service } from './manager.js';
+import { splitNonEmptyLines, type ProcessCommands, type ProcessManager, type Service } from './manager.js';
 
 export interface ContainersOptions {
   /** Returns the currently known containers that run nodes. */
@@ -16,10 +16,10 @@ export interface ContainersOptions {
 /** Creates a process manager for Docker and Podman containers, which accept the same commands. */
 export function createContainers({ services, programs }: ContainersOptions): ProcessManager {
   const show = (containers: readonly Service[]) =>
-    `ps -o pid=,stat= -C ${programs.join()}; ${engineOf(containers[0])} inspect --type container --format '${SHOWN}' ${containers.map(({ name }) => name).join(' ')}`;
+    `ps -o pid=,stat= -C ${programs.join()}; ${getEngineCommand(containers[0])} inspect --type container --format '${SHOWN}' ${containers.map(({ name }) => name).join(' ')}`;
   const commandsFor = (service: Service): ProcessCommands => {
     const { host, name } = service;
-    const engine = engineOf(service);
+    const engine = getEngineCommand(service);
     const on = (command: string): ShellCall => ({ kind: 'shell', host, command });
     return {
       status: on(show([service])),
@@ -43,14 +43,14 @@ export function createContainers({ services, programs }: ContainersOptions): Pro
         command: show(containersOn(host)),
       })),
     looks: () =>
-      [...new Set(services().map(engineOf))].flatMap((engine) => [
+      [...new Set(services().map(getEngineCommand))].flatMap((engine) => [
         `${engine} ps --all`,
         `${engine} logs --tail 50 CONTAINER`,
       ]),
     read({ host, command }, output) {
       const here = containersOn(host);
       if (here.some((service) => commandsFor(service).log.command === command))
-        return { kind: 'log', end: { lines: linesOf(output), restarts: 0 } };
+        return { kind: 'log', end: { lines: splitNonEmptyLines(output), restarts: 0 } };
       const one = here.find((service) => commandsFor(service).status.command === command);
       if (!one && (here.length === 0 || command !== show(here))) return null;
       const told = containersIn(output);
@@ -77,5 +77,5 @@ const SHOWN =
   '{"name":{{json .Name}},"state":{{json .State}},"restarts":{{json .RestartCount}},"policy":{{json .HostConfig.RestartPolicy}}}';
 
 /** Returns the engine command, with `sudo` if configured, because only root can see root's containers. */
-export const engineOf = ({ sudo, engine = 'podman' }: Pick<Service, 'sudo' | 'engine'> = { sudo: false }): string =>
+export const getEngineCommand = ({ sudo, engine = 'podman' }: Pick<Service, 'sudo' | 'engine'> = { sudo: false }): string =>
   `${sudo ? 'sudo -n ' : ''}${engine}`;

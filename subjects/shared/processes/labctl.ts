@@ -2,7 +2,7 @@ import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import { type Instant, instant, type Target } from '../../../src/domain/ids.js';
 import type { Argv, CommandClass } from '../../../src/policy/row.js';
 import { bringsBack, stops } from './effects.js';
-import { linesOf, type ProcessAnswer, type ProcessManager } from './manager.js';
+import { splitNonEmptyLines, type ProcessAnswer, type ProcessManager } from './manager.js';
 import type { ProcessStatus } from './status.js';
 
 /** Name of a lab's only host. */
@@ -31,7 +31,7 @@ export const LABCTL: ProcessManager = {
 function read({ command }: ShellCall, output: string): ProcessAnswer | null {
   const [program, verb] = command.split(/\s+/);
   if (program !== 'labctl') return null;
-  if (verb === 'logs') return { kind: 'log', end: { lines: linesOf(output), restarts: 0 } };
+  if (verb === 'logs') return { kind: 'log', end: { lines: splitNonEmptyLines(output), restarts: 0 } };
   if (verb === 'ps') {
     const statuses = nodesIn(parsed(output));
     return statuses && { kind: 'statuses', statuses };
@@ -103,19 +103,19 @@ function classify({ words }: Argv): CommandClass | null {
     case 'inspect':
       return options.every((word) => word === '--json') ? READ : null;
     case 'logs':
-      return optionsOf(options, { '--tail': /^\d{1,5}$/, '--since': /^[\dTZ:.+-]+$/ }) ? READ : null;
+      return hasValidOptions(options, { '--tail': /^\d{1,5}$/, '--since': /^[\dTZ:.+-]+$/ }) ? READ : null;
     case 'start':
     case 'unpause':
       return options.length === 0 ? bringsBack(node) : null;
     case 'stop':
-      return optionsOf(options, { '--time': /^\d{1,4}$/ }) ? stops(node) : null;
+      return hasValidOptions(options, { '--time': /^\d{1,4}$/ }) ? stops(node) : null;
     default:
       return null;
   }
 }
 
 /** Checks that the words are pairs of a known option and a valid value, with no option repeated. */
-function optionsOf(words: readonly string[], known: Readonly<Record<string, RegExp>>): boolean {
+function hasValidOptions(words: readonly string[], known: Readonly<Record<string, RegExp>>): boolean {
   const names = words.filter((_, index) => index % 2 === 0);
   if (new Set(names).size < names.length) return false;
   return names.every((name, pair) => Object.hasOwn(known, name) && known[name]?.test(words[2 * pair + 1] ?? ''));

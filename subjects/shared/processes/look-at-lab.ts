@@ -1,7 +1,7 @@
 import { instant } from '../../../src/domain/ids.js';
 import { gap, known } from '../../../src/domain/monitor/reading.js';
 import { nodesIn } from './labctl.js';
-import type { StatusOf } from './look.js';
+import type { ProcessStatusLookup } from './look.js';
 
 export interface LabHostQuery {
   /**
@@ -15,7 +15,7 @@ export interface LabHostQuery {
 }
 
 /** Queries a lab's host for the status of all its nodes at once. */
-export async function observeLabHost({ nodes, source, clock }: LabHostQuery): Promise<StatusOf> {
+export async function observeLabHost({ nodes, source, clock }: LabHostQuery): Promise<ProcessStatusLookup> {
   const answer = await nodes().then(
     (listed) => nodesIn(listed) ?? 'it lists no nodes',
     (error: Error) => error.message,

@@ -7,7 +7,7 @@ import type { ProcessAnswer, ProcessManager } from './manager.js';
 import type { ProcessStatus } from './status.js';
 
 /** Returns a node's process status as reported by its host. */
-export type StatusOf = (node: Target) => Reading<ProcessStatus>;
+export type ProcessStatusLookup = (node: Target) => Reading<ProcessStatus>;
 
 export interface ProcessQuery {
   readonly manager: ProcessManager;
@@ -24,7 +24,7 @@ export interface ProcessQuery {
 const MAX_BYTES = 512 * 1024;
 
 /** Queries all hosts concurrently for the status of their nodes. */
-export async function observeProcesses(look: ProcessQuery): Promise<StatusOf> {
+export async function observeProcesses(look: ProcessQuery): Promise<ProcessStatusLookup> {
   const { manager, otherwise, clock } = look;
   const told = new Map(
     await Promise.all(
@@ -39,7 +39,7 @@ export async function observeProcesses(look: ProcessQuery): Promise<StatusOf> {
  * Queries one host. The output is parsed even after a non-zero exit, because some systemd versions print the properties
  * that they know and exit with 1 for the rest.
  */
-async function queryHost(look: ProcessQuery, question: ShellCall): Promise<StatusOf> {
+async function queryHost(look: ProcessQuery, question: ShellCall): Promise<ProcessStatusLookup> {
   const { manager, hosts, timeoutMs, signal, clock } = look;
   const { host, command } = question;
   const { outcome, output } = await collect(

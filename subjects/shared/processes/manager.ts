@@ -71,14 +71,14 @@ export interface Service {
 
 /** Combines several managers into one. Each handles the nodes that it runs. */
 export const together = (managers: readonly ProcessManager[]): ProcessManager => ({
-  commands: (node) => firstOf(managers, (manager) => manager.commands(node)),
+  commands: (node) => findFirstResult(managers, (manager) => manager.commands(node)),
   everyNode: () => managers.flatMap((manager) => manager.everyNode()),
   looks: () => managers.flatMap((manager) => manager.looks()),
-  read: (question, output) => firstOf(managers, (manager) => manager.read(question, output)),
+  read: (question, output) => findFirstResult(managers, (manager) => manager.read(question, output)),
   rows: managers.flatMap(({ rows }) => rows),
 });
 
-function firstOf<T>(managers: readonly ProcessManager[], ask: (manager: ProcessManager) => T | null): T | null {
+function findFirstResult<T>(managers: readonly ProcessManager[], ask: (manager: ProcessManager) => T | null): T | null {
   for (const manager of managers) {
     const answer = ask(manager);
     if (answer !== null) return answer;
@@ -86,7 +86,7 @@ function firstOf<T>(managers: readonly ProcessManager[], ask: (manager: ProcessM
   return null;
 }
 
-export const linesOf = (output: string): readonly string[] => output.split('\n').filter((line) => line.trim() !== '');
+export const splitNonEmptyLines = (output: string): readonly string[] => output.split('\n').filter((line) => line.trim() !== '');
 
 /** Returns the rest of the line that begins with `start`, or `null` if there is no such line or the rest is empty. */
 export const lineAfter = (output: string, start: string): string | null =>

@@ -1,14 +1,14 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import {
   type LogEnd,
-  linesOf,
+  splitNonEmptyLines,
   type ProcessAnswer,
   type ProcessCommands,
   type ProcessManager,
   type Service,
 } from './manager.js';
 import { buildSystemctlClassifiers } from './systemd/rows.js';
-import { type LogFileOf, statusOfUnit } from './systemd/show.js';
+import { type LogFileResolver, statusOfUnit } from './systemd/show.js';
 
 export interface SystemdOptions {
   /** Returns the currently known units that run nodes. */
@@ -18,7 +18,7 @@ export interface SystemdOptions {
    * processes are paused.
    */
   readonly programsOf: (units: readonly Service[]) => readonly string[];
-  readonly logFileOf: LogFileOf;
+  readonly logFileOf: LogFileResolver;
 }
 
 /** Creates a process manager for systemd units. Supports systemd 219 and later. */
@@ -29,7 +29,7 @@ export function createSystemd({ services, programsOf, logFileOf }: SystemdOption
     const { host, name, sudo } = service;
     const on = (command: string): ShellCall => ({ kind: 'shell', host, command });
     const asRoot = (command: string) =>
-      on(`${sudo ? 'sudo -n ' : ''}systemctl${managerOf(service)} ${command} ${name}`);
+      on(`${sudo ? 'sudo -n ' : ''}systemctl${getUserFlag(service)} ${command} ${name}`);
     return {
       status: on(show([service], PROPERTIES)),
       log: on(readLog(service)),
@@ -63,7 +63,7 @@ export function createSystemd({ services, programsOf, logFileOf }: SystemdOption
         command: everyUnitOn(host),
       })),
     looks: () =>
-      [...new Set(services().map(managerOf))].flatMap((manager) => [
+      [...new Set(services().map(getUserFlag))].flatMap((manager) => [
         `systemctl${manager} show UNIT -p ${PROPERTIES.join()}`,
         `journalctl${manager} -q -n 50 --no-pager -u UNIT`,
       ]),
@@ -104,10 +104,10 @@ interface Shown {
  * exact command text, so it must not change.
  */
 const showUnits = ({ units, programs, properties }: Shown): string =>
-  `ps -o pid=,stat= -C ${programs.join()}; TZ=UTC systemctl${managerOf(units[0])} show ${units.map(({ name }) => name).join(' ')} -p ${properties.join()}`;
+  `ps -o pid=,stat= -C ${programs.join()}; TZ=UTC systemctl${getUserFlag(units[0])} show ${units.map(({ name }) => name).join(' ')} -p ${properties.join()}`;
 
 /** Returns the `--user` flag for a user unit. The user's own systemd instance is queried without `sudo`. */
-export const managerOf = (unit: { readonly systemd?: 'system' | 'user' } | undefined): string =>
+export const getUserFlag = (unit: { readonly systemd?: 'system' | 'user' } | undefined): string =>
   unit?.systemd === 'user' ? ' --user' : '';
 
 /**
@@ -118,7 +118,7 @@ const readLog = (service: Service): string =>
   [...(service.logFile ? [`tail -n 20 ${service.logFile}`] : []), readJournal(service)].join('; ');
 
 function logEndIn(output: string): LogEnd {
-  const lines = linesOf(output);
+  const lines = splitNonEmptyLines(output);
   return { lines, restarts: lines.filter((line) => RESTARTED.test(line)).length };
 }
 
@@ -128,4 +128,4 @@ function logEndIn(output: string): LogEnd {
  */
 const RESTARTED = / systemd\[\d+\]: .*\bschedul(ed|ing) restart\b/i;
 
-const readJournal = (unit: Service): string => `journalctl${managerOf(unit)} -q -n 20 --no-pager -u ${unit.name}`;
+const readJournal = (unit: Service): string => `journalctl${getUserFlag(unit)} -q -n 20 --no-pager -u ${unit.name}`;

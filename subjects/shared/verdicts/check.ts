@@ -18,9 +18,9 @@ export const unknownWithout = (fact: Reading<unknown>): Finding =>
 export const broken = (severity: Severity, message: string): Finding => ({ kind: 'broken', severity, message });
 
 /** One finding about the whole, or about the declared target. */
-export function checkOf(invariant: string, target: Target | null, finding: Finding): Check {
+export function buildCheck(invariant: string, target: Target | null, finding: Finding): Check {
   const known = finding.kind !== 'unknown';
-  const broken = finding.kind === 'broken' ? [brokenOf(target, finding)] : [];
+  const broken = finding.kind === 'broken' ? [toCheckFailure(target, finding)] : [];
   return { invariant, known, broken, ...whyUnknown([finding]) };
 }
 
@@ -41,7 +41,7 @@ export function checkEach<T extends { readonly name: Target }>(
   return {
     invariant,
     known: unjudged.length < findings.length,
-    broken: findings.flatMap(({ target, finding }) => (finding.kind === 'broken' ? [brokenOf(target, finding)] : [])),
+    broken: findings.flatMap(({ target, finding }) => (finding.kind === 'broken' ? [toCheckFailure(target, finding)] : [])),
     ...(unjudged.length > 0 ? { unjudged } : {}),
     ...whyUnknown(findings.map(({ finding }) => finding)),
   };
@@ -54,6 +54,6 @@ function whyUnknown(findings: readonly Finding[]): Pick<Check, 'late' | 'unavail
   return unknown.every(({ late, unavailable }) => late || unavailable) ? { late: true } : {};
 }
 
-function brokenOf(target: Target | null, { severity, message }: Extract<Finding, { kind: 'broken' }>): Broken {
+function toCheckFailure(target: Target | null, { severity, message }: Extract<Finding, { kind: 'broken' }>): Broken {
   return { target, severity, message };
 }

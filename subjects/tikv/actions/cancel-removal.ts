@@ -3,7 +3,7 @@ import type { Target } from '../../../src/domain/ids.js';
 import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
 import { allOf, no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { storeNamed } from '../picture/look-up.js';
-import { pdOpinionOf } from '../picture/pd-opinion.js';
+import { getPdStoreView } from '../picture/pd-opinion.js';
 import { isHeard } from '../picture/removal.js';
 import type { StoreState, TikvState } from '../picture.js';
 import { changePd, idInPd } from '../services.js';
@@ -20,7 +20,7 @@ export const cancelRemoval: Action<TikvState> = {
   precondition: (picture, target) => {
     const isLeaving = inState(picture, target, 'Offline');
     if (isLeaving.verdict !== 'yes') return allOf(isLeaving, processRuns(picture, target));
-    return allOf(isLeaving, isHeardOf(picture, target), processRuns(picture, target));
+    return allOf(isLeaving, checkHeartbeats(picture, target), processRuns(picture, target));
   },
   call: (target, picture) => setState(picture, target, 'Up'),
   inverse: (picture, target) => ({
@@ -39,10 +39,10 @@ const setState = (picture: TikvState, target: Target, state: 'Up' | 'Offline'): 
  * Checks that PD is receiving the store's heartbeats. A dead store's removal must continue, because that is what
  * restores its regions' replicas.
  */
-function isHeardOf(picture: TikvState, target: Target): CheckVerdict {
+function checkHeartbeats(picture: TikvState, target: Target): CheckVerdict {
   const store = storeNamed(picture, target);
   if (!store) return unknown(`${target} is no store`);
-  const opinion = pdOpinionOf(picture, store);
+  const opinion = getPdStoreView(picture, store);
   if (opinion.kind === 'unknown') return unknown(opinion.why);
   return isHeard(picture, opinion)
     ? yes(`PD has fresh heartbeats of ${target}`)

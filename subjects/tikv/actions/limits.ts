@@ -5,11 +5,11 @@ import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import {
   isStrangled,
   type LimitName,
-  limitOf,
+  getScheduleLimit,
   SHIPPED_LIMITS,
   SHIPPED_STORE_LIMIT,
   type StoreLimitName,
-  storeLimitOf,
+  getStoreLimit,
 } from '../picture/orders.js';
 import type { TikvState } from '../picture.js';
 import { changePd, idInPd } from '../services.js';
@@ -22,7 +22,7 @@ export const restoreLimit: Action<TikvState> = {
   precondition: (picture, target) => limitHolds(picture, target, (value) => value === 0),
   call: (target) => setLimit(target, isLimit(target) ? SHIPPED_LIMITS[target] : 0),
   inverse: (picture, target) => {
-    const old = (isLimit(target) && limitOf(picture.vitals.scheduling, target)) || 0;
+    const old = (isLimit(target) && getScheduleLimit(picture.vitals.scheduling, target)) || 0;
     return { kind: 'restore', describe: `set ${target} to ${old}`, call: setLimit(target, old) };
   },
   isDone: (picture, target) => limitHolds(picture, target, (value) => value > 0),
@@ -44,7 +44,7 @@ function restoreStoreLimit(limit: StoreLimitName): Action<TikvState> {
     precondition: (picture, target) => storeLimitHolds(picture, { target, limit }, isStrangled),
     call: (target, picture) => set(picture, target, SHIPPED_STORE_LIMIT),
     inverse: (picture, target) => {
-      const old = storeLimitOf(picture, target, limit) ?? SHIPPED_STORE_LIMIT;
+      const old = getStoreLimit(picture, target, limit) ?? SHIPPED_STORE_LIMIT;
       return { kind: 'restore', describe: `set it to ${old} a minute`, call: set(picture, target, old) };
     },
     isDone: (picture, target) => storeLimitHolds(picture, { target, limit }, (rate) => !isStrangled(rate)),
@@ -60,7 +60,7 @@ const setLimit = (name: string, value: number): HttpCall =>
 
 function limitHolds(picture: TikvState, target: Target, holds: (value: number) => boolean): CheckVerdict {
   if (!isLimit(target)) return no(`${target} is no limit that Medic restores`);
-  const value = limitOf(picture.vitals.scheduling, target);
+  const value = getScheduleLimit(picture.vitals.scheduling, target);
   if (value === null) return unknown(`${target} is not known`);
   return holds(value) ? yes(`${target} is ${value}`) : no(`${target} is ${value}`);
 }
@@ -71,7 +71,7 @@ interface OfStore {
 }
 
 function storeLimitHolds(picture: TikvState, { target, limit }: OfStore, holds: (rate: number) => boolean): CheckVerdict {
-  const rate = storeLimitOf(picture, target, limit);
+  const rate = getStoreLimit(picture, target, limit);
   if (rate === null) return unknown(`the ${limit} limit of ${target} is not known`);
   const words = `the ${limit} limit of ${target} is ${rate} a minute`;
   return holds(rate) ? yes(words) : no(words);

@@ -7,7 +7,7 @@ import type { TikvState } from '../picture.js';
 import { asRoot, nodeIn, thingIn } from './on-host.js';
 
 /** Builds the target for a host fault, such as `tikv-1 INPUT -s 10.0.1.4/32 -j DROP`. */
-export const targetOf = ({ node, name }: Obstacle): Target => `${node} ${name}`;
+export const buildHostFaultTarget = ({ node, name }: Obstacle): Target => `${node} ${name}`;
 
 /**
  * Deletes exactly one firewall rule on a host. Whatever added the rule may add it again, so policy limits how often it
@@ -20,7 +20,7 @@ export const deleteQueue = takeAway('delete-queue', 'slow-queue', 'queue');
 
 function takeAway(name: string, kind: ObstacleKind, what: string): Action<TikvState> {
   const find = (picture: TikvState, target: Target): Obstacle | undefined =>
-    checkObstacles(picture, nodeIn(target), kind).obstacles.find((one) => targetOf(one) === target);
+    checkObstacles(picture, nodeIn(target), kind).obstacles.find((one) => buildHostFaultTarget(one) === target);
   const isHarmful = (picture: TikvState, target: Target): CheckVerdict => {
     const found = find(picture, target);
     if (found) return yes(`the ${what} harms traffic between members: ${found.evidence}`);

@@ -1,6 +1,6 @@
 import type { Action } from '../../../src/subject/protocol.js';
 import type { TikvState } from '../picture.js';
-import { processOf } from '../processes.js';
+import { getProcessCommands } from '../processes.js';
 import { processRuns, witnessed } from './witnessed.js';
 
 /** Resumes a process that its host reports as paused. A process that is starved of resources cannot be resumed. */
@@ -9,7 +9,7 @@ export const resumeProcess: Action<TikvState> = {
   describe: (target) => `let the process of ${target} go on`,
   cures: ['process-frozen', 'pd-quorum-lost'],
   precondition: (picture, target) => witnessed(picture, target, ({ state }) => state === 'paused'),
-  call: (target, picture) => processOf(picture, target).resume,
+  call: (target, picture) => getProcessCommands(picture, target).resume,
   inverse: () => ({ kind: 'none', why: 'restorative: it takes nothing away' }),
   isDone: processRuns,
   timeoutMs: 15_000,

@@ -40,7 +40,7 @@ export const resumeScheduler: Action<TikvState> = {
  * Splits an evict-leader or grant-leader target into the scheduler name and store ID. Returns `null` for any other
  * scheduler.
  */
-export function storeSchedulerOf(target: string): { readonly scheduler: string; readonly id: string } | null {
+export function parseStoreScheduler(target: string): { readonly scheduler: string; readonly id: string } | null {
   const [, scheduler, id] = /^((?:evict|grant)-leader-scheduler)-(\d+)$/.exec(target) ?? [];
   return scheduler !== undefined && id !== undefined ? { scheduler, id } : null;
 }
@@ -49,10 +49,10 @@ export function storeSchedulerOf(target: string): { readonly scheduler: string; 
 const PLAIN = /^(shuffle-(leader|region|hot-region)|random-merge)-scheduler$/;
 
 /** Checks whether the scheduler can be recreated exactly after it is removed. */
-export const isRestorable = (target: string): boolean => storeSchedulerOf(target) !== null || PLAIN.test(target);
+export const isRestorable = (target: string): boolean => parseStoreScheduler(target) !== null || PLAIN.test(target);
 
 function addAgain(target: string): Inverse {
-  const ofStore = storeSchedulerOf(target);
+  const ofStore = parseStoreScheduler(target);
   if (!ofStore && !PLAIN.test(target))
     return { kind: 'irreversible', why: `what ${target} was made with is not known` };
   const body = ofStore ? `{"name":"${ofStore.scheduler}","store_id":${ofStore.id}}` : `{"name":"${target}"}`;
@@ -62,7 +62,7 @@ function addAgain(target: string): Inverse {
 function isThere({ vitals: { scheduling } }: TikvState, target: string): CheckVerdict {
   const foreign = foreignSchedulers(scheduling);
   if (foreign === null) return unknown('the schedulers of PD are not known');
-  const ofStore = storeSchedulerOf(target);
+  const ofStore = parseStoreScheduler(target);
   const words = (is: string) => `PD ${is} ${target}`;
   if (!ofStore) return foreign.includes(target) ? yes(words('has')) : no(words('has no added'));
   if (!foreign.includes(ofStore.scheduler)) return no(`PD has no ${ofStore.scheduler}`);

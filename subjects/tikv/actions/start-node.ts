@@ -2,9 +2,9 @@ import type { Target } from '../../../src/domain/ids.js';
 import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
 import { describeRepeatedExit } from '../../shared/processes/relapse.js';
 import { allOf, no, unknown, yes } from '../../shared/verdicts/judged.js';
-import { pdNamed, storeNamed, witnessOf } from '../picture/look-up.js';
+import { pdNamed, storeNamed, getProcessStatus } from '../picture/look-up.js';
 import type { TikvState } from '../picture.js';
-import { processOf } from '../processes.js';
+import { getProcessCommands } from '../processes.js';
 import { processDied, processRuns } from './witnessed.js';
 
 const RESTORATIVE = { kind: 'none', why: 'restorative: it takes nothing away' } as const;
@@ -16,7 +16,7 @@ export const startStore: Action<TikvState> = {
   precondition: (picture, target) =>
     storeNamed(picture, target) ? processDied(picture, target) : no(`${target} is no store of this cluster`),
   askFirst: endedAgain,
-  call: (target, picture) => processOf(picture, target).start,
+  call: (target, picture) => getProcessCommands(picture, target).start,
   inverse: () => RESTORATIVE,
   isDone: (picture, target) =>
     storeNamed(picture, target) ? processRuns(picture, target) : unknown(`no host status of ${target}: it is no store`),
@@ -36,7 +36,7 @@ export const startPdMember: Action<TikvState> = {
       ? allOf(processDied(picture, target), hasItsData(picture, target))
       : no(`${target} is no PD member of this cluster`),
   askFirst: endedAgain,
-  call: (target, picture) => processOf(picture, target).start,
+  call: (target, picture) => getProcessCommands(picture, target).start,
   inverse: () => RESTORATIVE,
   isDone: (picture, target) =>
     pdNamed(picture, target)
@@ -50,7 +50,7 @@ export const startPdMember: Action<TikvState> = {
  * investigate first.
  */
 function endedAgain(picture: TikvState, target: Target, runs: number): string | null {
-  const witness = witnessOf(picture, target);
+  const witness = getProcessStatus(picture, target);
   const words = witness.known ? describeRepeatedExit(witness.value, Math.max(witness.value.starts ?? 1, 1 + runs)) : null;
   return words && `${target} was ${words}: a further start needs a person`;
 }

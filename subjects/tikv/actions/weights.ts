@@ -17,7 +17,7 @@ export const restoreLeaderWeight: Action<TikvState> = {
   precondition: (picture, target) => weightHolds(picture, target, (weight) => weight === 0),
   call: (target, picture) => weigh(picture, target, SHIPPED_WEIGHT),
   inverse: (picture, target) => {
-    const old = weightsOf(picture, target)?.leader ?? 0;
+    const old = getStoreWeights(picture, target)?.leader ?? 0;
     return { kind: 'restore', describe: `set it to ${old}`, call: weigh(picture, target, old) };
   },
   isDone: (picture, target) => weightHolds(picture, target, (weight) => weight > 0),
@@ -27,15 +27,15 @@ export const restoreLeaderWeight: Action<TikvState> = {
 
 /** Builds the call that sets the leader weight. PD requires both weights in one request. */
 const weigh = (picture: TikvState, target: Target, leader: number): HttpCall => {
-  const region = weightsOf(picture, target)?.region ?? SHIPPED_WEIGHT;
+  const region = getStoreWeights(picture, target)?.region ?? SHIPPED_WEIGHT;
   return changePd('POST', `/store/${idInPd(picture, target) ?? 'unknown'}/weight`, JSON.stringify({ leader, region }));
 };
 
-const weightsOf = (picture: TikvState, target: Target): StoreWeights | null =>
+const getStoreWeights = (picture: TikvState, target: Target): StoreWeights | null =>
   pdStoreNamed(picture, target)?.weights ?? null;
 
 function weightHolds(picture: TikvState, target: Target, holds: (weight: number) => boolean): CheckVerdict {
-  const weights = weightsOf(picture, target);
+  const weights = getStoreWeights(picture, target);
   if (weights === null) return unknown(`the leader weight of ${target} is not known`);
   const words = `the leader weight of ${target} is ${weights.leader}`;
   return holds(weights.leader) ? yes(words) : no(words);

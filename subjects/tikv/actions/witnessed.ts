@@ -2,7 +2,7 @@ import type { Target } from '../../../src/domain/ids.js';
 import type { CheckVerdict } from '../../../src/subject/protocol.js';
 import { type ProcessStatus, describeProcessStatus } from '../../shared/processes/status.js';
 import { no, unknown, yes } from '../../shared/verdicts/judged.js';
-import { witnessOf } from '../picture/look-up.js';
+import { getProcessStatus } from '../picture/look-up.js';
 import type { TikvState } from '../picture.js';
 
 /**
@@ -10,7 +10,7 @@ import type { TikvState } from '../picture.js';
  * depend on PD.
  */
 export function witnessed(picture: TikvState, node: Target, holds: (witness: ProcessStatus) => boolean): CheckVerdict {
-  const witness = witnessOf(picture, node);
+  const witness = getProcessStatus(picture, node);
   if (!witness.known) return unknown(`no host status of ${node}: ${witness.reason}`);
   const words = `${node} ${describeProcessStatus(witness.value)}`;
   return holds(witness.value) ? yes(words) : no(words);

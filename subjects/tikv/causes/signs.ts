@@ -4,15 +4,15 @@ import { describeProcessStatus } from '../../shared/processes/status.js';
 import { formatAge } from '../../shared/verdicts/age.js';
 import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { describeClusterIdChange } from '../picture/cluster-id.js';
-import { doesAnswer, pdNamed, reachOf, storeNamed, timesOf, witnessOf } from '../picture/look-up.js';
-import { isFreshlyUp, pdOpinionOf, youthOfLeader } from '../picture/pd-opinion.js';
+import { doesAnswer, pdNamed, getReachability, storeNamed, getTimings, getProcessStatus } from '../picture/look-up.js';
+import { isFreshlyUp, getPdStoreView, youthOfLeader } from '../picture/pd-opinion.js';
 import { isUnchecked, membersInQuorum, describePdMember, pdMajority } from '../picture/pd-quorum.js';
 import { describeReachability } from '../picture/words.js';
 import type { TikvState } from '../picture.js';
 
 /** Checks that the host reports the process as running, not exited or frozen. */
 export function witnessRuns(picture: TikvState, node: Target): CheckVerdict {
-  const witness = witnessOf(picture, node);
+  const witness = getProcessStatus(picture, node);
   if (!witness.known) return unknown(`no host status of ${node}: ${witness.reason}`);
   const words = `the host shows ${node} ${describeProcessStatus(witness.value)}`;
   return witness.value.state === 'running' ? yes(words) : no(words);
@@ -20,7 +20,7 @@ export function witnessRuns(picture: TikvState, node: Target): CheckVerdict {
 
 /** Checks that the node's port responds to Medic's own client. */
 export function portAnswers(picture: TikvState, node: Target): CheckVerdict {
-  const reach = reachOf(picture, node);
+  const reach = getReachability(picture, node);
   if (!reach.known) return unknown(`our client did not ask ${node}: ${reach.reason}`);
   return doesAnswer(reach.value) ? yes(`${node} answers our client`) : no(`${node}: ${describeReachability(reach.value)}`);
 }
@@ -29,7 +29,7 @@ export function portAnswers(picture: TikvState, node: Target): CheckVerdict {
 export function pdCallsUp(picture: TikvState, name: Target): CheckVerdict {
   const store = storeNamed(picture, name);
   if (!store) return unknown(`${name} is not in the cluster state`);
-  const opinion = pdOpinionOf(picture, store);
+  const opinion = getPdStoreView(picture, store);
   if (opinion.kind === 'unknown') return unknown(`${name}: ${opinion.why}`);
   if (opinion.kind === 'unlisted') return no(`PD does not list ${name}`);
   const age = opinion.silentMs === null ? 'without any heartbeat' : `heartbeat ${formatAge(opinion.silentMs)} ago`;
@@ -86,6 +86,6 @@ export function memberInQuorum(picture: TikvState, name: Target): CheckVerdict {
 
 /** Checks that the PD leader has led long enough to have received a heartbeat from every store. */
 export function leaderKnowsStores(picture: TikvState): CheckVerdict {
-  const youth = youthOfLeader(picture, timesOf(picture).disconnectedMs);
+  const youth = youthOfLeader(picture, getTimings(picture).disconnectedMs);
   return youth === null ? yes('the PD leader has led long enough to know the stores') : unknown(youth);
 }

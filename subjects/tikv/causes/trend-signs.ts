@@ -2,20 +2,20 @@ import type { Target } from '../../../src/domain/ids.js';
 import type { CheckVerdict } from '../../../src/subject/protocol.js';
 import { isFlapping, describeUnstableLink } from '../../shared/host-diagnostics/link.js';
 import { no, unknown, yes } from '../../shared/verdicts/judged.js';
-import { freeRatioOf } from '../picture/free-space.js';
+import { getFreeRatio } from '../picture/free-space.js';
 import { storeNamed } from '../picture/look-up.js';
 import { checkObstacles, type ObstacleKind } from '../picture/obstacles.js';
 import { brakesIn, describeSchedulingBlocker, foreignSchedulers } from '../picture/orders.js';
-import { wayOf, describeNetworkQuality } from '../picture/round-trips.js';
-import { networkTroubleOf, serviceOf, slowRiseOf } from '../picture/trends.js';
-import { hostStateOf } from '../picture/volumes.js';
+import { getNetworkQuality, describeNetworkQuality } from '../picture/round-trips.js';
+import { getNetworkProblems, getStoreLatency, getSlowScoreRise } from '../picture/trends.js';
+import { getHostState } from '../picture/volumes.js';
 import { describeClientPort } from '../picture/words.js';
 import type { TikvState } from '../picture.js';
 import { PROFILES } from '../profiles.js';
 
 /** Checks that no network slow score between this store and another is elevated. */
 export function networkCalm(picture: TikvState, store: Target): CheckVerdict {
-  const trouble = networkTroubleOf(picture, store);
+  const trouble = getNetworkProblems(picture, store);
   if (!trouble.known) return unknown(`scores of ${store}: ${trouble.reason}`);
   const others = [...trouble.value.with].join(', ');
   return others === ''
@@ -29,7 +29,7 @@ export function notInTheWay(picture: TikvState, node: Target, kind: ObstacleKind
   const { obstacles, doubt } = checkObstacles(picture, node, kind);
   const [first] = obstacles;
   if (first) return no(`\`${first.name}\` on ${node} still harms traffic: ${first.evidence}`);
-  const traffic = hostStateOf(picture, node)?.traffic;
+  const traffic = getHostState(picture, node)?.traffic;
   // Once connections succeed, a rule that Medic cannot evaluate does not block verification of a repair.
   const connects = traffic?.rulesGap === null && traffic.rules.every(({ status }) => status === 'unverified');
   if (doubt !== null && !(kind === 'packet-filter' && connects)) return unknown(doubt);
@@ -41,7 +41,7 @@ export function notInTheWay(picture: TikvState, node: Target, kind: ObstacleKind
  * reports round-trip times.
  */
 export function packetsQuick(picture: TikvState, node: Target): CheckVerdict {
-  const way = wayOf(picture, node);
+  const way = getNetworkQuality(picture, node);
   if (!way) return yes('hosts do not tell how long their round trips take');
   return way.isSlow || way.isLossy ? no(describeNetworkQuality(node, way)) : yes(describeNetworkQuality(node, way));
 }
@@ -49,7 +49,7 @@ export function packetsQuick(picture: TikvState, node: Target): CheckVerdict {
 /** Checks that no network interface on the node's host is flapping. */
 export function keepsItsLink(picture: TikvState, node: Target): CheckVerdict {
   if (!picture.units) return yes('the nodes of a lab have no hosts of their own');
-  const links = hostStateOf(picture, node)?.links;
+  const links = getHostState(picture, node)?.links;
   if (!links) return unknown(`the links of the host of ${node} cannot be seen`);
   const flapping = links.find(isFlapping);
   return flapping ? no(describeUnstableLink(node, flapping)) : yes(`the host of ${node} keeps its link`);
@@ -57,7 +57,7 @@ export function keepsItsLink(picture: TikvState, node: Target): CheckVerdict {
 
 /** Checks that this store's `slow_score` in PD is not elevated. */
 export function slowScoreCalm(picture: TikvState, store: Target): CheckVerdict {
-  const rise = slowRiseOf(picture, store);
+  const rise = getSlowScoreRise(picture, store);
   if (!rise.known) return unknown(`slow_score of ${store}: ${rise.reason}`);
   return rise.value
     ? no(`slow_score of ${store} stands at ${rise.value.to}`)
@@ -67,7 +67,7 @@ export function slowScoreCalm(picture: TikvState, store: Target): CheckVerdict {
 /** Checks that the store is not slower than the others. A store that serves no regions is not compared and passes. */
 export function servesFast(picture: TikvState, store: Target): CheckVerdict {
   if (!picture.vitals.probe.known) return unknown(`the probe: ${picture.vitals.probe.reason}`);
-  const service = serviceOf(picture, store);
+  const service = getStoreLatency(picture, store);
   if (!service?.isSlow) return yes(`${store} serves no slower than the others`);
   return no(`${store} serves in ${Math.round(service.p50Ms)} ms, the others in ${Math.round(service.othersMs)} ms`);
 }
@@ -82,7 +82,7 @@ export function clientPortOpen(picture: TikvState, name: Target): CheckVerdict {
 
 export function hasSpace(picture: TikvState, name: Target): CheckVerdict {
   const pd = storeNamed(picture, name)?.pd;
-  const ratio = pd?.known && pd.value ? freeRatioOf(pd.value) : null;
+  const ratio = pd?.known && pd.value ? getFreeRatio(pd.value) : null;
   if (ratio === null) return unknown(`free space of ${name} is not known`);
   const words = `${name} has ${Math.round(ratio * 100)} % of its space left`;
   return ratio >= PROFILES[picture.profile].remark.freeRatio ? yes(words) : no(words);

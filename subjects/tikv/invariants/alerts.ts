@@ -16,7 +16,7 @@ const OF_LOST_STORES = /tikv_nums$|_peer_region/;
  * @param picture - The latest cluster state, or `null` if there is none yet.
  * @returns `null` if the symptom applies to the whole cluster.
  */
-export function aboutOf({ invariant, target }: Violation, picture: TikvState | null): Target | null {
+export function resolveAlertTarget({ invariant, target }: Violation, picture: TikvState | null): Target | null {
   if (!PD_REPORTED_ALERTS.test(invariant)) return target;
   if (picture === null || !OF_LOST_STORES.test(invariant)) return null;
   const [lost] = [storeUp, storeReachable].flatMap(({ check }) => check(picture).broken);

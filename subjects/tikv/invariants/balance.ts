@@ -1,8 +1,8 @@
 import type { HealthCheck } from '../../../src/subject/protocol.js';
-import { broken, checkEach, checkOf, type Finding, HOLDS, UNKNOWN } from '../../shared/verdicts/check.js';
+import { broken, checkEach, buildCheck, type Finding, HOLDS, UNKNOWN } from '../../shared/verdicts/check.js';
 import { isTiFlashStore } from '../picture/engine.js';
-import { freeRatioOf } from '../picture/free-space.js';
-import { pdOpinionOf } from '../picture/pd-opinion.js';
+import { getFreeRatio } from '../picture/free-space.js';
+import { getPdStoreView } from '../picture/pd-opinion.js';
 import type { PdStore, TikvState } from '../picture.js';
 import { PROFILES } from '../profiles.js';
 
@@ -11,7 +11,7 @@ export const leadersBalanced: HealthCheck<TikvState> = {
   name: 'leaders-balanced',
   title: 'leaders are spread over the stores',
   use: 'evidence',
-  check: (picture) => checkOf('leaders-balanced', null, spreadFinding(picture)),
+  check: (picture) => buildCheck('leaders-balanced', null, spreadFinding(picture)),
 };
 
 /**
@@ -25,7 +25,7 @@ export const storeHasSpace: HealthCheck<TikvState> = {
   optional: true,
   check: (picture) =>
     checkEach('store-has-space', picture.vitals.stores, (store) => {
-      const opinion = pdOpinionOf(picture, store);
+      const opinion = getPdStoreView(picture, store);
       if (opinion.kind === 'unlisted') return HOLDS;
       return opinion.kind === 'listed' ? spaceFinding(store.name, opinion.store, picture) : UNKNOWN;
     }),
@@ -34,7 +34,7 @@ export const storeHasSpace: HealthCheck<TikvState> = {
 function spreadFinding(picture: TikvState): Finding {
   const opinions = picture.vitals.stores
     .filter((store) => !isTiFlashStore(store))
-    .map((store) => pdOpinionOf(picture, store));
+    .map((store) => getPdStoreView(picture, store));
   const counts = opinions.flatMap((opinion) => (opinion.kind === 'listed' ? [opinion.store.leaders] : []));
   if (counts.length < opinions.length || counts.length === 0) return UNKNOWN;
   const [most, least] = [Math.max(...counts), Math.min(...counts)];
@@ -43,7 +43,7 @@ function spreadFinding(picture: TikvState): Finding {
 }
 
 function spaceFinding(name: string, store: PdStore, { profile }: TikvState): Finding {
-  const ratio = freeRatioOf(store);
+  const ratio = getFreeRatio(store);
   if (ratio === null) return UNKNOWN;
   if (ratio >= PROFILES[profile].remark.freeRatio) return HOLDS;
   return broken('medium', `${name} has ${store.available} of ${store.capacity} left`);

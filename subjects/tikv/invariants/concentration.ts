@@ -1,8 +1,8 @@
 import type { HealthCheck } from '../../../src/subject/protocol.js';
-import { broken, checkOf, type Finding, HOLDS, UNKNOWN } from '../../shared/verdicts/check.js';
+import { broken, buildCheck, type Finding, HOLDS, UNKNOWN } from '../../shared/verdicts/check.js';
 import { isTiFlashStore } from '../picture/engine.js';
-import { timesOf } from '../picture/look-up.js';
-import { isFreshlyUp, pdOpinionOf, youthOfLeader } from '../picture/pd-opinion.js';
+import { getTimings } from '../picture/look-up.js';
+import { isFreshlyUp, getPdStoreView, youthOfLeader } from '../picture/pd-opinion.js';
 import type { LabelConstraint, PdStore, TikvState } from '../picture.js';
 
 /**
@@ -30,17 +30,17 @@ export const leadersSpread: HealthCheck<TikvState> = {
   title: 'no store leads everything',
   use: 'files',
   optional: true,
-  check: (picture) => checkOf('leaders-spread', 'cluster', spreadFinding(picture)),
+  check: (picture) => buildCheck('leaders-spread', 'cluster', spreadFinding(picture)),
 };
 
 function spreadFinding(picture: TikvState): Finding {
   const stores = picture.vitals.stores.filter((store) => !isTiFlashStore(store));
-  const opinions = stores.map((store) => ({ name: store.name, opinion: pdOpinionOf(picture, store) }));
+  const opinions = stores.map((store) => ({ name: store.name, opinion: getPdStoreView(picture, store) }));
   const listed = opinions.flatMap(({ name, opinion }) => (opinion.kind === 'listed' ? [{ name, opinion }] : []));
   // A newly elected PD leader starts its leader counts at zero.
   if (
     opinions.some(({ opinion }) => opinion.kind === 'unknown') ||
-    youthOfLeader(picture, timesOf(picture).regionHeartbeatMs) !== null
+    youthOfLeader(picture, getTimings(picture).regionHeartbeatMs) !== null
   )
     return UNKNOWN;
   const up = listed.filter(({ opinion }) => isFreshlyUp(picture, opinion));

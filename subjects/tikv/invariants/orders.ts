@@ -1,6 +1,6 @@
 import type { Reading } from '../../../src/domain/monitor/reading.js';
 import type { HealthCheck } from '../../../src/subject/protocol.js';
-import { asOld, broken, checkOf, type Finding, HOLDS, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
+import { asOld, broken, buildCheck, type Finding, HOLDS, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
 import { IMPORT_PAUSE_NOTE, isImportLike } from '../picture/maintenance.js';
 import { brakesIn, describeSchedulingBlocker, forgottenSchedulers } from '../picture/orders.js';
 import type { TikvState } from '../picture.js';
@@ -21,12 +21,12 @@ export const ordersAsShipped: HealthCheck<TikvState> = {
     const brakes = brakesIn(picture);
     const words = [...(foreign ?? []).map((name) => `${name} was added`), ...(brakes ?? []).map(describeSchedulingBlocker)];
     if (isImportLike(picture)) words.push(IMPORT_PAUSE_NOTE);
-    const finding = findingOf(words, foreign !== null && brakes !== null, [schedulers, limits, paused]);
-    return asOld(checkOf('orders-as-shipped', 'cluster', finding), schedulers, paused, limits);
+    const finding = buildFinding(words, foreign !== null && brakes !== null, [schedulers, limits, paused]);
+    return asOld(buildCheck('orders-as-shipped', 'cluster', finding), schedulers, paused, limits);
   },
 };
 
-function findingOf(words: readonly string[], isKnown: boolean, facts: readonly Reading<unknown>[]): Finding {
+function buildFinding(words: readonly string[], isKnown: boolean, facts: readonly Reading<unknown>[]): Finding {
   if (words.length > 0) return broken('medium', `PD is told otherwise: ${words.join(', ')}`);
   if (isKnown) return HOLDS;
   const missing = facts.find(({ known }) => !known);

@@ -1,8 +1,8 @@
 import { isUnavailable } from '../../../src/domain/monitor/reading.js';
 import type { HealthCheck } from '../../../src/subject/protocol.js';
-import { broken, checkEach, checkOf, type Finding, HOLDS, UNKNOWN } from '../../shared/verdicts/check.js';
+import { broken, checkEach, buildCheck, type Finding, HOLDS, UNKNOWN } from '../../shared/verdicts/check.js';
 import { describeClusterIdChange } from '../picture/cluster-id.js';
-import { ageIn, doesAnswer, timesOf } from '../picture/look-up.js';
+import { ageIn, doesAnswer, getTimings } from '../picture/look-up.js';
 import { isUnchecked, membersInQuorum, describePdMember, pdMajority } from '../picture/pd-quorum.js';
 import { describeReachability } from '../picture/words.js';
 import type { PdMember, TikvState } from '../picture.js';
@@ -28,7 +28,7 @@ export const pdQuorum: HealthCheck<TikvState> = {
   name: 'pd-quorum',
   title: 'PD has a quorum and can be read',
   use: 'files',
-  check: (picture) => checkOf('pd-quorum', 'pd', quorumFinding(picture)),
+  check: (picture) => buildCheck('pd-quorum', 'pd', quorumFinding(picture)),
 };
 
 /** Checks that PD has a leader and that etcd agrees on it. Otherwise PD cannot serve requests, even with a quorum. */
@@ -36,7 +36,7 @@ export const pdLeader: HealthCheck<TikvState> = {
   name: 'pd-leader',
   title: 'PD has one leader',
   use: 'files',
-  check: (picture) => checkOf('pd-leader', 'pd', leaderFinding(picture)),
+  check: (picture) => buildCheck('pd-leader', 'pd', leaderFinding(picture)),
 };
 
 /** A PD that restarts on empty data directories has a quorum and a leader, but no store can join it. */
@@ -44,7 +44,7 @@ export const pdClusterId: HealthCheck<TikvState> = {
   name: 'pd-cluster-id',
   title: 'PD keeps its cluster ID',
   use: 'files',
-  check: (picture) => checkOf('pd-cluster-id', 'pd', clusterIdFinding(picture)),
+  check: (picture) => buildCheck('pd-cluster-id', 'pd', clusterIdFinding(picture)),
 };
 
 function clusterIdFinding(picture: TikvState): Finding {
@@ -96,7 +96,7 @@ function quorumFinding(picture: TikvState): Finding {
 /** Checks whether a leader election may still be in progress. PD cannot be read until the new leader takes over. */
 function isElecting(picture: TikvState): boolean {
   const { leaderlessSince } = picture.vitals.trends;
-  return leaderlessSince !== undefined && ageIn(picture, leaderlessSince) <= timesOf(picture).pdTakeoverMs;
+  return leaderlessSince !== undefined && ageIn(picture, leaderlessSince) <= getTimings(picture).pdTakeoverMs;
 }
 
 function leaderFinding(picture: TikvState): Finding {

@@ -1,8 +1,8 @@
-import { factOf, type Reading } from '../../../src/domain/monitor/reading.js';
+import { getValueOrNull, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { Check, Severity } from '../../../src/domain/monitor/violation.js';
 import type { HealthCheck } from '../../../src/subject/protocol.js';
-import { asOld, broken, checkOf, type Finding, HOLDS, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
-import { ageIn, pdNamed, timesOf } from '../picture/look-up.js';
+import { asOld, broken, buildCheck, type Finding, HOLDS, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
+import { ageIn, pdNamed, getTimings } from '../picture/look-up.js';
 import { isLost, youthOfLeader } from '../picture/pd-opinion.js';
 import { regionsHave } from '../picture/words.js';
 import type { TikvState } from '../picture.js';
@@ -21,7 +21,7 @@ export const regionsHaveLeader: HealthCheck<TikvState> = {
   name: 'regions-have-leader',
   title: 'each region has a leader',
   use: 'files',
-  check: (picture) => asOld(checkOf('regions-have-leader', null, leaderFinding(picture)), picture.vitals.regions.total),
+  check: (picture) => asOld(buildCheck('regions-have-leader', null, leaderFinding(picture)), picture.vitals.regions.total),
 };
 
 /**
@@ -34,7 +34,7 @@ export const regionsNoPendingPeer: HealthCheck<TikvState> = {
   use: 'files',
   optional: true,
   check: (picture) => {
-    const whole = checkOf('regions-no-pending-peer', null, peerFinding(picture, 'pendingPeer', 'medium'));
+    const whole = buildCheck('regions-no-pending-peer', null, peerFinding(picture, 'pendingPeer', 'medium'));
     return asOld(onLostStores(picture, whole, 'pendingPeer'), picture.vitals.regions.pendingPeer);
   },
 };
@@ -46,7 +46,7 @@ export const regionsNoDownPeer: HealthCheck<TikvState> = {
   use: 'files',
   optional: true,
   check: (picture) => {
-    const whole = checkOf('regions-no-down-peer', null, peerFinding(picture, 'downPeer', 'high'));
+    const whole = buildCheck('regions-no-down-peer', null, peerFinding(picture, 'downPeer', 'high'));
     return asOld(onLostStores(picture, whole, 'downPeer'), picture.vitals.regions.downPeer);
   },
 };
@@ -56,7 +56,7 @@ export const regionsNoMissingPeer: HealthCheck<TikvState> = {
   name: 'regions-no-missing-peer',
   title: 'no region misses a peer',
   use: 'evidence',
-  check: (picture) => checkOf('regions-no-missing-peer', null, peerFinding(picture, 'missingPeer', 'medium')),
+  check: (picture) => buildCheck('regions-no-missing-peer', null, peerFinding(picture, 'missingPeer', 'medium')),
 };
 
 const PEER_PROBLEM_LABELS = { pendingPeer: 'a pending peer', downPeer: 'a down peer', missingPeer: 'too few peers' } as const;
@@ -65,7 +65,7 @@ function peerFinding(picture: TikvState, kind: keyof typeof PEER_PROBLEM_LABELS,
   const count: Reading<number> = picture.vitals.regions[kind];
   if (!count.known) return unknownWithout(count);
   if (count.value > 0) return broken(severity, `${regionsHave(count.value)} ${PEER_PROBLEM_LABELS[kind]}`);
-  return youthOfLeader(picture, timesOf(picture).regionHeartbeatMs) === null ? HOLDS : UNKNOWN;
+  return youthOfLeader(picture, getTimings(picture).regionHeartbeatMs) === null ? HOLDS : UNKNOWN;
 }
 
 /**
@@ -77,7 +77,7 @@ function onLostStores(picture: TikvState, whole: Check, kind: 'pendingPeer' | 'd
   const on = picture.vitals.regions[kind === 'downPeer' ? 'downOn' : 'pendingOn'];
   if (!found || !on?.known) return whole;
   const lost = picture.vitals.stores.flatMap((store) => {
-    const count = on.value[factOf(store.pd)?.id ?? ''];
+    const count = on.value[getValueOrNull(store.pd)?.id ?? ''];
     if (count === undefined || !isLost(picture, store)) return [];
     return [{ ...found, target: store.name, message: `${regionsHave(count)} ${PEER_PROBLEM_LABELS[kind]} on ${store.name}` }];
   });
@@ -90,7 +90,7 @@ function leaderFinding(picture: TikvState): Finding {
   const without = total.value - withLeader.value;
   if (without <= 0) return HOLDS;
   // After a cold start, PD counts a region as leaderless until its first heartbeat, even though it has a leader.
-  if (youthOfLeader(picture, timesOf(picture).regionHeartbeatMs) !== null || mayHaveJustStarted(picture))
+  if (youthOfLeader(picture, getTimings(picture).regionHeartbeatMs) !== null || mayHaveJustStarted(picture))
     return UNKNOWN;
   return broken('critical', `${regionsHave(without)} no leader`);
 }
@@ -104,5 +104,5 @@ function mayHaveJustStarted(picture: TikvState): boolean {
   if (!leadership.known || leadership.value.leader === null) return false;
   const startedAt = pdNamed(picture, leadership.value.leader)?.startedAt;
   const since = startedAt?.known ? startedAt.value : leadership.value.seenSince;
-  return ageIn(picture, since) <= timesOf(picture).regionHeartbeatMs;
+  return ageIn(picture, since) <= getTimings(picture).regionHeartbeatMs;
 }

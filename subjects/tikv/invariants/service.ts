@@ -1,5 +1,5 @@
 import type { HealthCheck } from '../../../src/subject/protocol.js';
-import { broken, checkEach, checkOf, type Finding, HOLDS, UNKNOWN } from '../../shared/verdicts/check.js';
+import { broken, checkEach, buildCheck, type Finding, HOLDS, UNKNOWN } from '../../shared/verdicts/check.js';
 import { isFailing, troubleOfClients } from '../picture/clients.js';
 import type { TikvState } from '../picture.js';
 import { PROFILES } from '../profiles.js';
@@ -11,7 +11,7 @@ export const probeOk: HealthCheck<TikvState> = {
   title: 'a key of each region can be written and read',
   use: 'files',
   optional: true,
-  check: (picture) => checkOf('probe-ok', null, probeFinding(picture)),
+  check: (picture) => buildCheck('probe-ok', null, probeFinding(picture)),
 };
 
 /** Evidence only. On a loaded machine, latency says little about the cluster. */
@@ -19,7 +19,7 @@ export const probeFast: HealthCheck<TikvState> = {
   name: 'probe-fast',
   title: 'the probe is served quickly',
   use: 'evidence',
-  check: (picture) => checkOf('probe-fast', null, speedFinding(picture)),
+  check: (picture) => buildCheck('probe-fast', null, speedFinding(picture)),
 };
 
 /** Checks that each store serves its clients as usual. Applies to clusters with client metrics. */
@@ -30,12 +30,12 @@ export const clientsServed: HealthCheck<TikvState> = {
   optional: true,
   check: (picture) => {
     const { clients } = picture.vitals;
-    if (!clients?.known) return checkOf('clients-served', null, clients ? findingOfGap(clients, picture) : UNKNOWN);
+    if (!clients?.known) return buildCheck('clients-served', null, clients ? findingOfGap(clients, picture) : UNKNOWN);
     const stores = Object.entries(clients.value).map(([name, served]) => ({ name, served }));
     const areMost = (some: typeof stores) => some.length > 1 && 2 * some.length > stores.length;
     const failing = stores.filter(({ served: { now } }) => isFailing(now));
     if (areMost(failing))
-      return checkOf('clients-served', null, broken('high', `clients of ${failing.length} stores get errors`));
+      return buildCheck('clients-served', null, broken('high', `clients of ${failing.length} stores get errors`));
     // If most stores are slow at once, the cause may be on the client side.
     const slowEverywhere = areMost(stores.filter(({ served }) => (troubleOfClients(served) ?? 'ok') !== 'ok'));
     return checkEach('clients-served', stores, ({ name, served }) => {

@@ -1,8 +1,8 @@
-import { factOf } from '../../../src/domain/monitor/reading.js';
+import { getValueOrNull } from '../../../src/domain/monitor/reading.js';
 import type { HealthCheck } from '../../../src/subject/protocol.js';
 import { broken, checkEach, type Finding, HOLDS, UNKNOWN } from '../../shared/verdicts/check.js';
-import { pdOpinionOf } from '../picture/pd-opinion.js';
-import { isDrained, leaderLossOf, serviceOf, slowAnswersOf, slowLinksIn, slowRiseOf } from '../picture/trends.js';
+import { getPdStoreView } from '../picture/pd-opinion.js';
+import { isDrained, getLeaderLoss, getStoreLatency, getSlowResponseTimes, slowLinksIn, getSlowScoreRise } from '../picture/trends.js';
 import type { Store, TikvState } from '../picture.js';
 import { PROFILES } from '../profiles.js';
 import { asOne } from './together.js';
@@ -41,7 +41,7 @@ export const answersQuick: HealthCheck<TikvState> = {
   use: 'evidence',
   check: (picture) =>
     checkEach('answers-quick', picture.vitals.stores, ({ name }) => {
-      const slow = slowAnswersOf(picture, name);
+      const slow = getSlowResponseTimes(picture, name);
       if (!slow) return HOLDS;
       const { quickestMs, usualMs } = slow;
       return broken('medium', `${name} takes ${ms(quickestMs)} at least to answer, and used to take ${ms(usualMs)}`);
@@ -56,13 +56,13 @@ export const storeNotSlow: HealthCheck<TikvState> = {
   check: (picture) => {
     const { stores } = picture.vitals;
     const check = checkEach('store-not-slow', stores, ({ name }) => {
-      const rise = slowRiseOf(picture, name);
+      const rise = getSlowScoreRise(picture, name);
       if (!rise.known) return UNKNOWN;
       return rise.value && rise.value.to >= PROFILES[picture.profile].remark.filedScore
         ? broken('medium', `slow_score of ${name} rose from ${rise.value.from} to ${rise.value.to}`)
         : HOLDS;
     });
-    const isHit = ({ name }: Store) => factOf(slowRiseOf(picture, name)) !== null;
+    const isHit = ({ name }: Store) => getValueOrNull(getSlowScoreRise(picture, name)) !== null;
     const words = (count: number) => `${count} of ${stores.length} stores are slow at once, by their slow_score`;
     return check.broken.length === 0 ? check : asOne(check, stores, { isHit, words, severity: 'high' });
   },
@@ -74,7 +74,7 @@ export const leadersFast: HealthCheck<TikvState> = {
   use: 'evidence',
   check: (picture) =>
     checkEach('leaders-fast', picture.vitals.stores, ({ name }) => {
-      const service = serviceOf(picture, name);
+      const service = getStoreLatency(picture, name);
       if (!service) return UNKNOWN;
       if (!service.isSlow) return HOLDS;
       return broken('medium', `${name} serves in ${ms(service.p50Ms)}, the others in ${ms(service.othersMs)}`);
@@ -87,8 +87,8 @@ export const leadersStay: HealthCheck<TikvState> = {
   use: 'evidence',
   check: (picture) =>
     checkEach('leaders-stay', picture.vitals.stores, (store): Finding => {
-      const loss = leaderLossOf(picture, store.name);
-      if (!loss?.known || pdOpinionOf(picture, store).kind !== 'listed') return UNKNOWN;
+      const loss = getLeaderLoss(picture, store.name);
+      if (!loss?.known || getPdStoreView(picture, store).kind !== 'listed') return UNKNOWN;
       if (!isDrained(picture, store.name)) return HOLDS;
       return broken(
         'medium',

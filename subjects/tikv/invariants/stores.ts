@@ -5,7 +5,7 @@ import { broken, checkEach, type Finding, HOLDS, UNKNOWN, unknownWithout } from 
 import { isTiFlashStore, TIFLASH_LOSS } from '../picture/engine.js';
 import { doesAnswer } from '../picture/look-up.js';
 import { storeInHand } from '../picture/maintenance.js';
-import { pdOpinionOf } from '../picture/pd-opinion.js';
+import { getPdStoreView } from '../picture/pd-opinion.js';
 import { deletion, isHeard, isLeftBehind } from '../picture/removal.js';
 import { describeClientPort, describeReachability } from '../picture/words.js';
 import type { Store, TikvState } from '../picture.js';
@@ -67,7 +67,7 @@ export const storeUp: HealthCheck<TikvState> = {
 };
 
 const isSilent = (picture: TikvState, store: Store): boolean => {
-  const opinion = pdOpinionOf(picture, store);
+  const opinion = getPdStoreView(picture, store);
   return opinion.kind === 'listed' && ['Disconnected', 'Down'].includes(opinion.store.state);
 };
 
@@ -89,7 +89,7 @@ function reachableFinding(picture: TikvState, store: Store): Finding {
 
 function upFinding(picture: TikvState, store: Store): Finding {
   const { name } = store;
-  const opinion = pdOpinionOf(picture, store);
+  const opinion = getPdStoreView(picture, store);
   if (opinion.kind === 'unknown') return UNKNOWN;
   // In an external cluster PD decides membership, and it drops a store only once the store is empty.
   if (opinion.kind === 'unlisted') return picture.units ? HOLDS : broken('high', `PD does not list ${name}`);

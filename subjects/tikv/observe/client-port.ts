@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 import { startTimeout } from '../../../src/host/responsive-clock.js';
-import { addressOf } from '../../../src/subject/address.js';
+import { parseAddress } from '../../../src/subject/address.js';
 import type { ClientPort } from '../picture.js';
 
 export interface Knock {
@@ -12,7 +12,7 @@ export interface Knock {
 
 /** Opens a TCP connection and closes it without sending anything. Never throws. */
 export function knock({ address, deadlineMs, signal }: Knock): Promise<ClientPort> {
-  const { host, port } = addressOf(address);
+  const { host, port } = parseAddress(address);
   const socket = connect({ host, port: Number(port), signal });
   return new Promise((resolve) => {
     const end = (found: ClientPort) => {

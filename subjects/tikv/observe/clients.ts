@@ -55,8 +55,8 @@ export function watchClients({ url, everyMs, requestMs, clock }: ClientsWatchOpt
   timer.unref();
   return {
     reading: (storeAt) => ({
-      probe: mapReading(last, (report) => probeOf(report, storeAt)),
-      clients: mapReading(last, (report) => clientsOf(report, storeAt)),
+      probe: mapReading(last, (report) => toProbe(report, storeAt)),
+      clients: mapReading(last, (report) => getClientStats(report, storeAt)),
     }),
     close: () => clearInterval(timer),
   };
@@ -70,7 +70,7 @@ function reportIn(body: string): Report | null {
   }
 }
 
-const clientsOf = ({ stores }: Report, storeAt: StoreAt): Clients =>
+const getClientStats = ({ stores }: Report, storeAt: StoreAt): Clients =>
   Object.fromEntries(
     Object.entries(stores).flatMap(([address, figures]) => {
       const name = storeAt(address);
@@ -79,8 +79,8 @@ const clientsOf = ({ stores }: Report, storeAt: StoreAt): Clients =>
   );
 
 /** Converts the client report to the format of Medic's own probe. */
-function probeOf(report: Report, storeAt: StoreAt): Probe {
-  const stores = Object.entries(clientsOf(report, storeAt));
+function toProbe(report: Report, storeAt: StoreAt): Probe {
+  const stores = Object.entries(getClientStats(report, storeAt));
   const worst = (pick: (now: z.infer<typeof Figures>) => number | null) => {
     const figures = stores.flatMap(([, { now }]) => pick(now) ?? []);
     return figures.length === 0 ? null : Math.max(...figures);

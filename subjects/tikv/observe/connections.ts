@@ -1,4 +1,4 @@
-import { addressOf } from '../../../src/subject/address.js';
+import { parseAddress } from '../../../src/subject/address.js';
 import type { Connection, Member } from '../../shared/host-diagnostics/traffic.js';
 import type { Service } from '../../shared/processes/manager.js';
 import type { TikvInventory } from '../inventory.js';
@@ -12,9 +12,9 @@ export function listConnections(
   const toMember = (node: string, endpoint: string, others: readonly string[] = []): Member => ({
     node,
     host: hosts.get(node) ?? null,
-    address: addressOf(endpoint).host,
-    port: Number(addressOf(endpoint).port),
-    otherPorts: others.map((other) => Number(addressOf(other).port)),
+    address: parseAddress(endpoint).host,
+    port: Number(parseAddress(endpoint).port),
+    otherPorts: others.map((other) => Number(parseAddress(other).port)),
   });
   const stores = inventory.stores.map(({ name, address, statusAddress }) => toMember(name, address, [statusAddress]));
   const pd = inventory.pd.map(({ name, clientUrl }) => toMember(name, new URL(clientUrl).host));

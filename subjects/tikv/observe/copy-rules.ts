@@ -33,13 +33,13 @@ async function observeReplicaRules(reader: PdReader, signal?: AbortSignal): Prom
       leadersOn: [[]],
     }));
   if (!rules.known) return gap(rules.reason, { at: rules.observedAt, source: rules.source });
-  return { ...rules, value: { ...votersOf(voting), leadersOn: leading(voting) } };
+  return { ...rules, value: { ...getVoterRange(voting), leadersOn: leading(voting) } };
 }
 
 type Rule = ReturnType<typeof rulesSchema.parse>[number];
 
 /** Returns the minimum and maximum voter counts. Rules with the same group and key range are summed. */
-function votersOf(rules: readonly Rule[]): Pick<CopyRules, 'fewestVoters' | 'mostVoters'> {
+function getVoterRange(rules: readonly Rule[]): Pick<CopyRules, 'fewestVoters' | 'mostVoters'> {
   const counts = new Map<string, number>();
   for (const { group_id, start_key, end_key, count } of rules) {
     const range = `${group_id} ${start_key} ${end_key}`;

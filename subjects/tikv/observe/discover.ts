@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Reading } from '../../../src/domain/monitor/reading.js';
-import { addressOf, addressText, reachedAt } from '../../../src/subject/address.js';
+import { parseAddress, addressText, reachedAt } from '../../../src/subject/address.js';
 import type { InventoryStore, TikvInventory } from '../inventory.js';
 import type { HttpAccess } from './http.js';
 import { createPdClient } from './pd-client.js';
@@ -69,8 +69,8 @@ export async function discover(options: DiscoverOptions): Promise<Reading<Discov
   const listed = stores.value.stores.map(({ store }) => store).filter(({ state_name }) => state_name !== 'Tombstone');
   const inventory: TikvInventory = {
     subject: 'tikv',
-    pd: members.value.members.flatMap((member) => memberOf(member, endpoints)),
-    stores: storesOf(listed, { endpoints, hostNames, before }),
+    pd: members.value.members.flatMap((member) => toInventoryMember(member, endpoints)),
+    stores: toInventoryStores(listed, { endpoints, hostNames, before }),
   };
   const versions = {
     pd: distinct(members.value.members.map(({ binary_version }) => binary_version)),
@@ -93,18 +93,18 @@ const asMembers = (endpoints: readonly string[]) =>
  * Builds a member entry, preferring a configured endpoint because it is known to be reachable. An advertised address
  * may be internal or unusable.
  */
-function memberOf(
+function toInventoryMember(
   { name, client_urls, peer_urls }: z.infer<typeof membersSchema>['members'][number],
   endpoints: readonly string[],
 ): TikvInventory['pd'][number][] {
-  const [peer] = originsOf(peer_urls);
-  const urls = originsOf(client_urls).map((url) => [peer, endpoints[0]].reduce(openedBy, url));
+  const [peer] = listOrigins(peer_urls);
+  const urls = listOrigins(client_urls).map((url) => [peer, endpoints[0]].reduce(openedBy, url));
   const clientUrl = urls.find((url) => endpoints.includes(url)) ?? urls[0];
   // A member without a name was added but never started.
   return name && clientUrl ? [{ name, clientUrl }] : [];
 }
 
-const originsOf = (urls: readonly string[] | null | undefined): string[] =>
+const listOrigins = (urls: readonly string[] | null | undefined): string[] =>
   (urls ?? []).filter((url) => URL.canParse(url)).map((url) => new URL(url).origin);
 
 const openedBy = (url: string, node: string | undefined): string =>
@@ -117,7 +117,7 @@ type Listed = z.infer<typeof storesSchema>['stores'][number]['store'];
  * replacement. The name goes to the store that already had it, or else to the one that is Up. The other store is named
  * by its ID.
  */
-function storesOf(
+function toInventoryStores(
   listed: readonly Listed[],
   { endpoints, hostNames, before }: Pick<DiscoverOptions, 'endpoints' | 'hostNames' | 'before'>,
 ): readonly InventoryStore[] {
@@ -125,7 +125,7 @@ function storesOf(
   const claim = (store: Listed) => (hadItsName(store) ? 0 : store.state_name === 'Up' ? 1 : 2);
   const taken = new Set<string>();
   const nameFor = ({ id, address }: Listed): string => {
-    const { host, port } = addressOf(address);
+    const { host, port } = parseAddress(address);
     const name = addressText({ host: hostNames.get(host) ?? host, port });
     if (taken.has(name)) return `store-${id}`;
     taken.add(name);

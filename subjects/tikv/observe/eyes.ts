@@ -1,10 +1,10 @@
 import type { Cause } from '../../../src/domain/diagnosis/cause.js';
 import { instant } from '../../../src/domain/ids.js';
-import { factOf, gap, mapReading, type Reading, type Seen } from '../../../src/domain/monitor/reading.js';
+import { getValueOrNull, gap, mapReading, type Reading, type Seen } from '../../../src/domain/monitor/reading.js';
 import { totalStallMs } from '../../../src/host/responsive-clock.js';
 import { describeSlowdown, isTooSlowFor, type SlowdownWatch, startSlowdownWatch } from '../../../src/host/slowdown.js';
 import type { SubjectObserver, Tier } from '../../../src/subject/protocol.js';
-import type { StatusOf } from '../../shared/processes/look.js';
+import type { ProcessStatusLookup } from '../../shared/processes/look.js';
 import type { Service } from '../../shared/processes/manager.js';
 import type { TikvInventory } from '../inventory.js';
 import type { Clients, Placement, Probe, TikvState, Vitals } from '../picture.js';
@@ -22,10 +22,10 @@ import { fillMemberHealthFromPd, createMemberQuery, observePdMember, withWitness
 import type { PdReader } from './pd-readings.js';
 import type { PdMembers } from './pd-schemas.js';
 import { nameStores, type StoreNames } from './pd-stores.js';
-import { placementOf } from './placement.js';
+import { buildPlacement } from './placement.js';
 import { EVERY_PORT_IS_OPEN, type PortMemory } from './port-memory.js';
 import { unitsForProof } from './proof-units.js';
-import { observeStorePorts, storesOf } from './store-looks.js';
+import { observeStorePorts, buildStores } from './store-looks.js';
 import { createTrendWatch } from './trend-watch.js';
 
 export interface TikvObserverOptions {
@@ -37,7 +37,7 @@ export interface TikvObserverOptions {
    * Fetches the process status of the nodes in `units` from their hosts, or of all nodes if `units` is omitted. `tier`
    * is the tier of the cluster state being collected.
    */
-  readonly askHosts: (tier: Tier, signal?: AbortSignal, units?: readonly Service[]) => Promise<StatusOf>;
+  readonly askHosts: (tier: Tier, signal?: AbortSignal, units?: readonly Service[]) => Promise<ProcessStatusLookup>;
   /**
    * Inspects the hosts for faults, for use in tickets. See `TikvPicture.hosts`. If omitted, hosts are not inspected.
    */
@@ -122,19 +122,19 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
     ]);
     const { listed, stores, regions, scheduling, held } = told;
     const entries = mapReading(stores, (list) => list.stores);
-    const names = nameStores(factOf(entries) ?? [], inventory);
+    const names = nameStores(getValueOrNull(entries) ?? [], inventory);
     const seen = {
       pd: members.map((member) => withWitness(member, witnessOf)),
       leadership: leadershipOf(listed, members),
       ...compareClusterId(options.clusterId, listed),
-      stores: storesOf({ inventory, entries, names, ports: met, witnessOf }),
+      stores: buildStores({ inventory, entries, names, ports: met, witnessOf }),
       regions,
       probe: probe.reading(),
       ...(clients && { clients: clients.reading() }),
       scheduling,
     };
     const nodes = [...seen.pd, ...seen.stores];
-    answering = new Set(nodes.flatMap(({ name, reach }) => (factOf(reach)?.kind === 'answers' ? [name] : [])));
+    answering = new Set(nodes.flatMap(({ name, reach }) => (getValueOrNull(reach)?.kind === 'answers' ? [name] : [])));
     const slower = slowdown.worst();
     const busy = isTooSlowFor(profile.name, slower) ? describeSlowdown(slower) : undefined;
     const lostMs = Math.round(totalStallMs() - stalledBeforeMs);
@@ -155,7 +155,7 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
 }
 
 function compareClusterId(expected: string | undefined, members: Reading<PdMembers>): Pick<Vitals, 'clusterIdChange'> {
-  const found = factOf(members)?.header?.cluster_id;
+  const found = getValueOrNull(members)?.header?.cluster_id;
   // A member that is still starting reports 0.
   if (expected === undefined || found === undefined || found === '0' || found === expected) return {};
   return { clusterIdChange: { expected, found } };
@@ -172,5 +172,5 @@ interface PlacementFacts {
 function whoHoldsWhat({ held, stores, names, seen }: PlacementFacts): Reading<Placement> {
   if (held === null) return gap('not asked for', seen);
   if (!stores.known) return stores;
-  return mapReading(held, (regions) => placementOf(regions, names));
+  return mapReading(held, (regions) => buildPlacement(regions, names));
 }

@@ -57,7 +57,7 @@ export interface GroupSize {
  * members. With many clusters, slowly changing data is fetched less often and stores are checked in rotation, so that
  * polling does not starve the rest of the process.
  */
-export function gentlenessOf(
+export function computePollingBudget(
   { watch: { sampleMs } }: Profile,
   { members, stores = 0, clusters = 1, endpoints }: GroupSize,
 ): Gentleness {

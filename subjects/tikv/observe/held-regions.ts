@@ -1,6 +1,6 @@
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import { instant } from '../../../src/domain/ids.js';
-import { factOf, gap, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
+import { getValueOrNull, gap, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { Regions, Scheduling } from '../picture.js';
 import { type PdReader, readPd } from './pd-readings.js';
 import { type PdRegions, type PdStoreEntry, type PdStores, regionsSchema } from './pd-schemas.js';
@@ -57,7 +57,7 @@ export async function observeRegionListing(look: RegionListingQuery): Promise<Re
   const [lost, ...further] = down;
   if (!lost) return allButAmiss(look, stores.value);
   if (further.length === 0)
-    return isAllThatIsAmiss(lost, look, stores.value) ? atFullStrength(look) : regionsOf(lost, look);
+    return isAllThatIsAmiss(lost, look, stores.value) ? atFullStrength(look) : fetchStoreRegions(lost, look);
   const seen = { at: total.observedAt, source: total.source };
   return gap(`${NOT_AVAILABLE}${down.length} stores are not Up, among ${total.value} regions`, seen);
 }
@@ -70,7 +70,7 @@ const votes = ({ labels }: PdStoreEntry['store']): boolean =>
  * as unhealthy only after ten minutes, and until then no list is needed.
  */
 function isAllThatIsAmiss({ store: lost }: PdStoreEntry, { regions }: RegionListingQuery, { stores }: PdStores): boolean {
-  const isNone = (count: Reading<number>) => factOf(count) === 0;
+  const isNone = (count: Reading<number>) => getValueOrNull(count) === 0;
   const isCurrent = stores.every(({ store, status }) => store.id === lost.id || status.pending_peer_count === 0);
   return isCurrent && isNone(regions.downPeer) && isNone(regions.missingPeer);
 }
@@ -80,9 +80,9 @@ function atFullStrength(
   { regions: { total }, scheduling }: RegionListingQuery,
   list: readonly PdRegions['regions'][number][] = [],
 ): Reading<HeldRegions> {
-  const voters = scheduling.copies && factOf(scheduling.copies)?.fewestVoters;
+  const voters = scheduling.copies && getValueOrNull(scheduling.copies)?.fewestVoters;
   const why = 'regions are too many to be listed, and how many copies each has is unknown';
-  if (!voters) return gap(`${factOf(total)} ${why}`, { at: total.observedAt, source: total.source });
+  if (!voters) return gap(`${getValueOrNull(total)} ${why}`, { at: total.observedAt, source: total.source });
   return mapReading(total, (all) => ({
     list: { regions: [...list] },
     others: { kind: 'at-full-strength', count: all - list.length, voters },
@@ -105,7 +105,7 @@ async function allButAmiss(look: RegionListingQuery, { stores }: PdStores): Prom
     const pending = stores.reduce((sum, { status }) => sum + status.pending_peer_count, 0);
     const length = Math.max(found.value, kind === 'pendingPeer' ? pending : 0);
     if (length > MAX_REGIONS_PER_RESPONSE)
-      return gap(`${NOT_AVAILABLE}${length} of ${factOf(total)} regions have a peer amiss: too many to be listed`, {
+      return gap(`${NOT_AVAILABLE}${length} of ${getValueOrNull(total)} regions have a peer amiss: too many to be listed`, {
         at: total.observedAt,
         source: total.source,
       });
@@ -121,7 +121,7 @@ async function allButAmiss(look: RegionListingQuery, { stores }: PdStores): Prom
 }
 
 /** Lists the regions of the one store that is not Up. Taking that store out of service affects no other regions. */
-async function regionsOf({ store, status }: PdStoreEntry, { reader, signal }: RegionListingQuery): Promise<Reading<HeldRegions>> {
+async function fetchStoreRegions({ store, status }: PdStoreEntry, { reader, signal }: RegionListingQuery): Promise<Reading<HeldRegions>> {
   if (status.region_count > MAX_REGIONS_PER_RESPONSE) {
     const why = `the ${status.region_count} regions of store ${store.id}, which is ${store.state_name}, are too many`;
     return gap(`${NOT_AVAILABLE}${why}`, { at: instant(reader.clock()), source: 'pd' });

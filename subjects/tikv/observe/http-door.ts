@@ -4,7 +4,7 @@ import type { TikvInventory } from '../inventory.js';
 import { describeReachability } from '../picture/words.js';
 import { sendHttpRequest, type HttpAccess, type HttpOutcome, getStatusEndpoint } from './http.js';
 import type { PdClient } from './pd-client.js';
-import { reachOf } from './pd-members.js';
+import { toReachability } from './pd-members.js';
 
 export interface ApiClientOptions {
   readonly inventory: TikvInventory;
@@ -24,11 +24,11 @@ export function createApiClient({ inventory, pd, requestMs, access }: ApiClientO
 
 async function requestPd(pd: PdClient, { node, method, path, body }: HttpCall, signal?: AbortSignal): Promise<HttpAnswer> {
   const question = { method, path, body, signal };
-  if (node !== undefined) return answerOf(node, await pd.askMember(node, question));
+  if (node !== undefined) return toHttpResult(node, await pd.askMember(node, question));
   const answer = await pd.ask(question);
   if (answer.kind === 'answered') return { status: answer.status, body: answer.body, node: answer.node };
   const last = answer.attempts.findLast(({ outcome }) => outcome.kind === 'answered');
-  if (last) return answerOf(last.node, last.outcome);
+  if (last) return toHttpResult(last.node, last.outcome);
   const isUnsent = answer.attempts.every(({ outcome }) => outcome.kind === 'refused');
   return { ...nobody(answer.reason), ...(isUnsent ? UNSENT : {}) };
 }
@@ -41,12 +41,12 @@ async function requestStore(
   const store = inventory.stores.find(({ name }) => name === node);
   if (!store) return nobody(node ? `${node} is no store of the inventory` : 'tikv-status needs the name of a store');
   const door = getStatusEndpoint(store.statusAddress, access?.());
-  return answerOf(store.name, await sendHttpRequest({ ...door, method, path, body, deadlineMs: requestMs, signal }));
+  return toHttpResult(store.name, await sendHttpRequest({ ...door, method, path, body, deadlineMs: requestMs, signal }));
 }
 
-function answerOf(node: string, outcome: HttpOutcome): HttpAnswer {
+function toHttpResult(node: string, outcome: HttpOutcome): HttpAnswer {
   if (outcome.kind === 'answered') return { status: outcome.status, body: outcome.body, node };
-  const failure = describeReachability(reachOf(outcome));
+  const failure = describeReachability(toReachability(outcome));
   return { status: null, body: '', failure, node, ...(outcome.kind === 'refused' ? UNSENT : {}) };
 }
 

@@ -74,7 +74,7 @@ export async function sendHttpRequest(ask: HttpRequest): Promise<HttpOutcome> {
     const body = (headers['content-encoding'] === 'gzip' ? await unpacked(bytes) : bytes).toString();
     return { kind: 'answered', status, body, ms: since(startedAt), ...date };
   } catch (error) {
-    return failureOf(error, { ...wire, afterMs: since(startedAt) });
+    return toFailureOutcome(error, { ...wire, afterMs: since(startedAt) });
   }
 }
 
@@ -101,7 +101,7 @@ function exchange(ask: HttpRequest, wire: Wire): Promise<Answer> {
     signal?.throwIfAborted();
     const url = new URL(origin);
     const isSecure = url.protocol === 'https:';
-    const options = { ...urlToHttpOptions(url), ...access?.tls, path, method, headers: headersOf(ask), agent: false };
+    const options = { ...urlToHttpOptions(url), ...access?.tls, path, method, headers: buildHeaders(ask), agent: false };
     const request = (isSecure ? requestSecurely : requestPlainly)(options);
     const abort = () => request.destroy(new Error('it was no longer wanted'));
     const cancelTimeout = startTimeout(() => {
@@ -151,7 +151,7 @@ function isPrivate(origin: string): boolean {
   return protocol === 'https:' || LOOPBACK.includes(hostname);
 }
 
-function headersOf({ origin, body, access }: HttpRequest): OutgoingHttpHeaders {
+function buildHeaders({ origin, body, access }: HttpRequest): OutgoingHttpHeaders {
   const isSent = access?.token !== undefined && isPrivate(origin);
   return {
     ...(isSent && { authorization: `Bearer ${access.token}` }),
@@ -163,7 +163,7 @@ interface Circumstances extends Readonly<Wire> {
   readonly afterMs: number;
 }
 
-function failureOf(error: unknown, { connected, afterMs, timedOut }: Circumstances): HttpOutcome {
+function toFailureOutcome(error: unknown, { connected, afterMs, timedOut }: Circumstances): HttpOutcome {
   const { code, message } = error as NodeJS.ErrnoException;
   if (code === 'ECONNREFUSED') return { kind: 'refused', why: 'connection refused' };
   if (!timedOut) return { kind: 'broken', why: message };

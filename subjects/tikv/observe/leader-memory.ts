@@ -1,5 +1,5 @@
 import type { Instant } from '../../../src/domain/ids.js';
-import { factOf, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
+import { getValueOrNull, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { PdLeadership, PdMember } from '../picture.js';
 import type { PdMembers } from './pd-schemas.js';
 
@@ -48,7 +48,7 @@ export function createLeaderWatch(): (
     return mapReading(answer, ({ members: listed, leader, etcd_leader }) => {
       const name = leader?.name ?? null;
       const process = members.find((member) => member.name === name);
-      const startedAt = process ? factOf(process.startedAt) : null;
+      const startedAt = process ? getValueOrNull(process.startedAt) : null;
       const at = answer.observedAt;
       if (name !== null) memory = rememberLeader(memory, { at, leader: name, startedAt });
       return {

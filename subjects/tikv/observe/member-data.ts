@@ -1,6 +1,6 @@
-import { factOf, mapReading } from '../../../src/domain/monitor/reading.js';
+import { getValueOrNull, mapReading } from '../../../src/domain/monitor/reading.js';
 import { collect } from '../../../src/host/collect.js';
-import type { ProcessQuery, StatusOf } from '../../shared/processes/look.js';
+import type { ProcessQuery, ProcessStatusLookup } from '../../shared/processes/look.js';
 import type { Service } from '../../shared/processes/manager.js';
 
 type HostQueryOptions = Pick<ProcessQuery, 'hosts' | 'timeoutMs' | 'signal'>;
@@ -10,8 +10,8 @@ const MAX_BYTES = 256 * 1024;
 const PLAIN = /^(\/[\w@+][\w@+.-]*)+\/?$/;
 
 /** Adds `hasData` to the status of each PD member whose unit has exited, if that can be determined on its host. */
-export async function withMemberData(statusOf: StatusOf, members: readonly Service[], look: HostQueryOptions): Promise<StatusOf> {
-  const ended = members.filter(({ node, engine }) => !engine && factOf(statusOf(node))?.state === 'exited');
+export async function withMemberData(statusOf: ProcessStatusLookup, members: readonly Service[], look: HostQueryOptions): Promise<ProcessStatusLookup> {
+  const ended = members.filter(({ node, engine }) => !engine && getValueOrNull(statusOf(node))?.state === 'exited');
   const found = new Map(await Promise.all(ended.map(async (one) => [one.node, await hasLog(one, look)] as const)));
   return (node) => {
     const hasData = found.get(node);

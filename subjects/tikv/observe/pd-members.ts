@@ -1,6 +1,6 @@
 import { instant } from '../../../src/domain/ids.js';
 import {
-  factOf,
+  getValueOrNull,
   gap,
   isUnavailable,
   known,
@@ -9,7 +9,7 @@ import {
   type Seen,
 } from '../../../src/domain/monitor/reading.js';
 import type { Tier } from '../../../src/subject/protocol.js';
-import type { StatusOf } from '../../shared/processes/look.js';
+import type { ProcessStatusLookup } from '../../shared/processes/look.js';
 import type { TikvInventory } from '../inventory.js';
 import { doesAnswer } from '../picture/look-up.js';
 import type { EtcdHealth, PdMember, Reach } from '../picture.js';
@@ -35,9 +35,9 @@ export async function observePdMember(
   return {
     name,
     clientUrl,
-    reach: known(reachOf(status.outcome), status.seen),
-    startedAt: startOf(status.outcome, status.seen),
-    quorum: quorumOf(health.outcome, health.seen),
+    reach: known(toReachability(status.outcome), status.seen),
+    startedAt: parseStartTime(status.outcome, status.seen),
+    quorum: parseEtcdHealth(health.outcome, health.seen),
   };
 }
 
@@ -67,7 +67,7 @@ export function createMemberQuery(
   const startedAt = remembered({
     look: async (signal) => {
       const { outcome, seen } = await queryMemberDirectly(reader, { name, path: STATUS, signal });
-      return startOf(outcome, seen);
+      return parseStartTime(outcome, seen);
     },
     everyMs,
     clock: reader.clock,
@@ -76,8 +76,8 @@ export function createMemberQuery(
   return async (tier: Tier, signal?: AbortSignal): Promise<Omit<PdMember, 'witness'>> => {
     const look = async (): Promise<Reading<Pulse>> => {
       const { outcome, seen } = await queryMemberDirectly(reader, { name, path: HEALTH, signal });
-      const quorum = quorumOf(outcome, seen);
-      const reach = reachOf(outcome);
+      const quorum = parseEtcdHealth(outcome, seen);
+      const reach = toReachability(outcome);
       // A 503 with etcd's own body comes from a running process that sees no quorum.
       const isItself = quorum.known && reach.kind === 'answers';
       return known({ reach: isItself ? { ...reach, status: 200 } : reach, quorum }, seen);
@@ -86,7 +86,7 @@ export function createMemberQuery(
     const pulse = isGiven ? await look() : await ports.ask({ port: `pd ${clientUrl}`, look, isOpen });
     if (!pulse.known) return { name, clientUrl, reach: pulse, startedAt: pulse, quorum: pulse };
     const { reach, quorum } = pulse.value;
-    const start = reach.kind === 'answers' ? await startedAt(tier, signal) : gap('it does not answer', seenOf(pulse));
+    const start = reach.kind === 'answers' ? await startedAt(tier, signal) : gap('it does not answer', getReadingOrigin(pulse));
     return { name, clientUrl, reach: { ...pulse, value: reach }, startedAt: start, quorum };
   };
 }
@@ -101,14 +101,14 @@ export async function fillMemberHealthFromPd<T extends Pick<PdMember, 'name' | '
   const told = await readPd(reader, { path: '/pd/api/v1/health', schema: membersHealthSchema, signal });
   return members.map((member) => {
     if (!isUnavailable(member.reach)) return member;
-    const healthy = factOf(told)?.find(({ name }) => name === member.name)?.health;
+    const healthy = getValueOrNull(told)?.find(({ name }) => name === member.name)?.health;
     if (!told.known || healthy === undefined) return member;
     const quorum = mapReading(told, () => ({ healthy, reason: healthy ? '' : 'unhealthy, as PD says' }));
     return { ...member, quorum };
   });
 }
 
-const seenOf = ({ observedAt, source }: Reading<unknown>): Seen => ({ at: observedAt, source });
+const getReadingOrigin = ({ observedAt, source }: Reading<unknown>): Seen => ({ at: observedAt, source });
 
 const STATUS = '/pd/api/v1/status';
 const HEALTH = '/health';
@@ -122,13 +122,13 @@ async function queryMemberDirectly(
 }
 
 /** Returns the node with its process status from the host added. */
-export const withWitness = <T extends { readonly name: string }>(node: T, witnessOf: StatusOf) => ({
+export const withWitness = <T extends { readonly name: string }>(node: T, witnessOf: ProcessStatusLookup) => ({
   ...node,
   witness: witnessOf(node.name),
 });
 
 /** Converts an HTTP outcome to the reachability of the port. */
-export function reachOf(outcome: HttpOutcome): Reach {
+export function toReachability(outcome: HttpOutcome): Reach {
   switch (outcome.kind) {
     case 'answered':
       return { kind: 'answers', status: outcome.status, ms: outcome.ms };
@@ -141,12 +141,12 @@ export function reachOf(outcome: HttpOutcome): Reach {
   }
 }
 
-function startOf(outcome: HttpOutcome, seen: Seen): Reading<string> {
+function parseStartTime(outcome: HttpOutcome, seen: Seen): Reading<string> {
   const status = bodyAs(outcome, [200], (body) => parseAs(statusSchema, body), seen);
   return mapReading(status, ({ start_timestamp }) => instant(start_timestamp * 1_000));
 }
 
-function quorumOf(outcome: HttpOutcome, seen: Seen): Reading<EtcdHealth> {
+function parseEtcdHealth(outcome: HttpOutcome, seen: Seen): Reading<EtcdHealth> {
   const health = bodyAs(outcome, [200, 503], (body) => parseAs(etcdHealthSchema, body), seen);
   return mapReading(health, ({ health, reason }) => ({ healthy: health === 'true', reason }));
 }

@@ -31,23 +31,23 @@ export function nameStores(entries: readonly PdStoreEntry[], inventory: TikvInve
 
 /** Converts PD's store entries to Medic's types. */
 export function readStores(entries: readonly PdStoreEntry[], names: StoreNames): NamedStore[] {
-  return entries.map((entry) => ({ name: nameOfStore(names, entry.store.id), store: storeOf(entry, names) }));
+  return entries.map((entry) => ({ name: nameOfStore(names, entry.store.id), store: toPdStore(entry, names) }));
 }
 
-function storeOf({ store, status }: PdStoreEntry, names: StoreNames): PdStore {
+function toPdStore({ store, status }: PdStoreEntry, names: StoreNames): PdStore {
   return {
     id: store.id,
     address: store.address,
     ...(store.version ? { version: store.version } : {}),
     ...(store.labels?.length ? { labels: Object.fromEntries(store.labels.map(({ key, value }) => [key, value])) } : {}),
     state: store.state_name,
-    lastHeartbeat: heartbeatOf(status.last_heartbeat_ts),
+    lastHeartbeat: parseHeartbeat(status.last_heartbeat_ts),
     startedAt: store.start_timestamp > 0 ? instant(store.start_timestamp * 1_000) : null,
     leaders: status.leader_count,
     regions: status.region_count,
     leaderScore: status.leader_score,
     regionScore: status.region_score,
-    ...weightsOf(status),
+    ...parseWeights(status),
     pendingPeers: status.pending_peer_count,
     slowScore: status.slow_score ? status.slow_score : null,
     networkSlowScores: Object.fromEntries(
@@ -58,12 +58,12 @@ function storeOf({ store, status }: PdStoreEntry, names: StoreNames): PdStore {
   };
 }
 
-function weightsOf({ leader_weight: leader, region_weight: region }: PdStoreEntry['status']): Pick<PdStore, 'weights'> {
+function parseWeights({ leader_weight: leader, region_weight: region }: PdStoreEntry['status']): Pick<PdStore, 'weights'> {
   return leader === undefined || region === undefined ? {} : { weights: { leader, region } };
 }
 
 /** PD reports a missing heartbeat as the Unix epoch. */
-function heartbeatOf(text: string | undefined): Instant | null {
+function parseHeartbeat(text: string | undefined): Instant | null {
   const at = text === undefined ? Number.NaN : Date.parse(text);
   return at > 0 ? instant(at) : null;
 }

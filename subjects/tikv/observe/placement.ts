@@ -7,7 +7,7 @@ import { nameOfStore, type StoreNames } from './pd-stores.js';
  * Builds the region placement using store names. A peer that is joining or leaving under joint consensus counts as a
  * voter.
  */
-export function placementOf({ list, others }: HeldRegions, names: StoreNames): Placement {
+export function buildPlacement({ list, others }: HeldRegions, names: StoreNames): Placement {
   const regions = list.regions.map((region) => placed(region, names));
   if (!others) return { regions };
   return {
@@ -22,13 +22,13 @@ function placed(region: PdRegions['regions'][number], names: StoreNames): Placed
     id: region.id,
     voters: region.peers.filter((peer) => !isLearner(peer)).map(nameOf),
     learners: region.peers.filter(isLearner).map(nameOf),
-    leader: leaderOf(region.leader?.store_id, names),
+    leader: getLeaderName(region.leader?.store_id, names),
     pending: (region.pending_peers ?? []).map(nameOf),
     down: (region.down_peers ?? []).map(({ peer }) => nameOf(peer)),
   };
 }
 
 /** PD returns `{}` or store 0 for a leader that has not reported since PD loaded the region. */
-function leaderOf(id: string | undefined, names: StoreNames): string | null {
+function getLeaderName(id: string | undefined, names: StoreNames): string | null {
   return id === undefined || id === '0' ? null : nameOfStore(names, id);
 }

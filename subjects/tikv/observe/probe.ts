@@ -94,7 +94,7 @@ export function startServiceProbe(options: ServiceProbeOptions): ServiceProbe {
       const seen = { at: instant(now), source: 'probe' };
       const fresh = [...tried.values()].filter(({ at }) => now - at <= STALE_ROUNDS * roundMs);
       if (fresh.length === keys.length || fresh.some(({ failure }) => failure !== null))
-        return known(summaryOf(fresh), seen);
+        return known(summarizeAttempts(fresh), seen);
       const age = `${Math.round((now - startedAt) / 1_000)} s after its start`;
       return gap(`${fresh.length} of ${keys.length} regions tried lately, ${age}`, seen);
     },
@@ -116,19 +116,19 @@ async function tryKey({ client, clock, storeAt }: ServiceProbeOptions, key: stri
 /** In this result, `store` is an address rather than a name. */
 async function writeAndRead(client: ProbeClient, key: string, value: string): Promise<Outcome> {
   const put = await client.put(key, value);
-  if (!put.ok) return failed(kindOf(put));
+  if (!put.ok) return failed(getFailureKind(put));
   const got = await client.get(key);
-  if (!got.ok) return failed(kindOf(got));
+  if (!got.ok) return failed(getFailureKind(got));
   return got.value === null ? failed('write-lost') : { failure: null, store: got.address };
 }
 
 const failed = (kind: string): Outcome => ({ failure: kind, store: null });
 
-function kindOf({ reason, failures }: Extract<ProbeResult<unknown>, { ok: false }>): string {
+function getFailureKind({ reason, failures }: Extract<ProbeResult<unknown>, { ok: false }>): string {
   return failures.at(-1)?.kind ?? reason;
 }
 
-function summaryOf(tries: readonly Tried[]): Probe {
+function summarizeAttempts(tries: readonly Tried[]): Probe {
   const kinds = tries.flatMap(({ failure }) => (failure === null ? [] : [failure]));
   const served = tries.filter(({ failure }) => failure === null);
   const times = served.map(({ ms }) => ms);

@@ -50,8 +50,8 @@ export async function countListed(reader: PdReader, signal?: AbortSignal): Promi
     (regions ?? []).map(({ down_peers }) => (down_peers ?? []).map(({ peer }) => peer)),
   );
   return {
-    pendingPeer: mapReading(lagging, countOf),
-    downPeer: mapReading(silent, countOf),
+    pendingPeer: mapReading(lagging, countAffectedRegions),
+    downPeer: mapReading(silent, countAffectedRegions),
     missingPeer: mapReading(missing, ({ count }) => count),
     pendingOn: byStore(lagging),
     downOn: byStore(silent),
@@ -61,7 +61,7 @@ export async function countListed(reader: PdReader, signal?: AbortSignal): Promi
 /** Unhealthy peers, grouped by region. */
 type Amiss = readonly (readonly PdPeer[])[];
 
-const countOf = (regions: Amiss): number => regions.filter((peers) => peers.length > 0).length;
+const countAffectedRegions = (regions: Amiss): number => regions.filter((peers) => peers.length > 0).length;
 
 const byStore = (regions: Reading<Amiss>): Reading<PeersByStore> =>
   mapReading(regions, (amiss) => {

@@ -1,6 +1,6 @@
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import { instant } from '../../../src/domain/ids.js';
-import { factOf, type Gap, gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
+import { getValueOrNull, type Gap, gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { Tier } from '../../../src/subject/protocol.js';
 import type { Regions } from '../picture.js';
 import { type PdReader, readPd } from './pd-readings.js';
@@ -72,7 +72,7 @@ export function createRegionTotals({ reader, everyMs, doors }: RegionTotalsOptio
  * heartbeat from.
  */
 function onSilentStores(listed: Reading<PdStores>): Pick<Regions, 'pendingOn' | 'downOn'> {
-  const silent = (factOf(listed)?.stores ?? []).filter(
+  const silent = (getValueOrNull(listed)?.stores ?? []).filter(
     ({ store, status }) => ['Disconnected', 'Down', 'Offline'].includes(store.state_name) && status.region_count > 0,
   );
   if (silent.length === 0) return {};

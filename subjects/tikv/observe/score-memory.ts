@@ -45,7 +45,7 @@ export interface NamedScore {
 }
 
 /** Every score that PD shows for one store. */
-export function scoresOf(store: string, { slowScore, networkSlowScores }: PdStore): readonly NamedScore[] {
+export function listStoreScores(store: string, { slowScore, networkSlowScores }: PdStore): readonly NamedScore[] {
   const network = Object.entries(networkSlowScores).map(([about, score]) => ({
     name: { kind: 'network' as const, reporter: store, about },
     score,

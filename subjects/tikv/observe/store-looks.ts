@@ -1,13 +1,13 @@
 import { instant } from '../../../src/domain/ids.js';
 import { gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
 import { reachedAt } from '../../../src/subject/address.js';
-import type { StatusOf } from '../../shared/processes/look.js';
+import type { ProcessStatusLookup } from '../../shared/processes/look.js';
 import type { InventoryStore, TikvInventory } from '../inventory.js';
 import { doesAnswer } from '../picture/look-up.js';
 import type { ClientPort, Reach, Store } from '../picture.js';
 import { knock } from './client-port.js';
 import { sendHttpRequest, type HttpAccess, getStatusEndpoint } from './http.js';
-import { reachOf, withWitness } from './pd-members.js';
+import { toReachability, withWitness } from './pd-members.js';
 import type { PdStoreEntry } from './pd-schemas.js';
 import { readStores, type StoreNames } from './pd-stores.js';
 import type { PortMemory } from './port-memory.js';
@@ -51,7 +51,7 @@ function queryStatusPort(
   const look = async () => {
     const door = getStatusEndpoint(statusAddress, access?.());
     const outcome = await sendHttpRequest({ ...door, method: 'GET', path: '/status', deadlineMs: requestMs, signal });
-    return known(reachOf(outcome), { at: instant(clock()), source: `${name} GET /status` });
+    return known(toReachability(outcome), { at: instant(clock()), source: `${name} GET /status` });
   };
   return ports.ask({ port: `status ${statusAddress}`, look, isOpen: doesAnswer, goodForMs });
 }
@@ -73,20 +73,20 @@ export interface StoreFacts {
   readonly entries: Reading<readonly PdStoreEntry[]>;
   readonly names: StoreNames;
   readonly ports: ReadonlyMap<string, StorePorts>;
-  readonly witnessOf: StatusOf;
+  readonly witnessOf: ProcessStatusLookup;
 }
 
 /** Combines everything known about each store in the inventory, and about stores that only PD knows. */
-export function storesOf({ inventory, entries, names, ports, witnessOf }: StoreFacts): Store[] {
+export function buildStores({ inventory, entries, names, ports, witnessOf }: StoreFacts): Store[] {
   const ours = inventory.stores.map(({ name }) => name);
   const listed = mapReading(entries, (list) => new Map(readStores(list, names).map((one) => [one.name, one.store])));
   const strangers = [...names.values()].filter((name) => !ours.includes(name));
   return [...ours, ...strangers].map((name) =>
-    withWitness({ name, pd: mapReading(listed, (list) => list.get(name) ?? null), ...portsOf(ports, name) }, witnessOf),
+    withWitness({ name, pd: mapReading(listed, (list) => list.get(name) ?? null), ...getStorePorts(ports, name) }, witnessOf),
   );
 }
 
-function portsOf(ports: ReadonlyMap<string, StorePorts>, name: string): StorePorts {
+function getStorePorts(ports: ReadonlyMap<string, StorePorts>, name: string): StorePorts {
   const [any] = ports.values();
   const stranger = gap(`${name} is not in the inventory`, {
     at: any?.reach.observedAt ?? instant(0),

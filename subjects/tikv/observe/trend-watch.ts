@@ -3,7 +3,7 @@ import { type Instant, instant } from '../../../src/domain/ids.js';
 import { gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
 import { doesAnswer } from '../picture/look-up.js';
 import type { AnswerTimes, PdLeadership, PdStore, Scheduling, ScoreRise, Store, Trends } from '../picture.js';
-import { followScore, type NamedScore, type ScoreMemory, type ScoreName, scoresOf } from './score-memory.js';
+import { followScore, type NamedScore, type ScoreMemory, type ScoreName, listStoreScores } from './score-memory.js';
 
 /** The parts of a sample that trends are computed from. */
 export interface Sight {
@@ -64,7 +64,7 @@ function createScoreWatch(windowMs: number, { isAsked }: TrendWatchOptions): (si
     looks += 1;
     followed = scoresNow(listed, followed).map(({ name, score }) => ({
       name,
-      memory: followScore(memoryOf(followed, name), { score, at, isFirstLook }),
+      memory: followScore(findScoreMemory(followed, name), { score, at, isFirstLook }),
     }));
     if (isFirstLook) return gap('scores were read only once, so none can be seen to rise', seen);
     return known(
@@ -79,7 +79,7 @@ function createScoreWatch(windowMs: number, { isAsked }: TrendWatchOptions): (si
  * has not reported to this PD leader yet, so its previous scores are kept.
  */
 function scoresNow(listed: readonly Listed[], before: readonly Followed[]): readonly NamedScore[] {
-  const told = listed.flatMap(([store, pd]) => (pd.slowScore === null ? [] : scoresOf(store, pd)));
+  const told = listed.flatMap(([store, pd]) => (pd.slowScore === null ? [] : listStoreScores(store, pd)));
   const silent = new Set(listed.flatMap(([store, pd]) => (pd.slowScore === null ? [store] : [])));
   const reporters = new Set(listed.map(([store]) => store));
   const untold = before.filter(
@@ -95,7 +95,7 @@ function lateRise({ name, memory: { floor, now, rise } }: Followed, from: number
   return [{ ...name, from: fellAt === null ? floor : rise.peak, to: now, since, fellAt }];
 }
 
-const memoryOf = (followed: readonly Followed[], name: ScoreName): ScoreMemory | null =>
+const findScoreMemory = (followed: readonly Followed[], name: ScoreName): ScoreMemory | null =>
   followed.find((one) => isSame(one.name, name))?.memory ?? null;
 
 const isSame = (a: ScoreName, b: ScoreName): boolean =>

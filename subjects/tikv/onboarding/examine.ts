@@ -1,4 +1,4 @@
-import { type Finding, fix, ok, unreachable, wordsOf } from '../../../src/domain/finding.js';
+import { type Finding, fix, ok, unreachable, formatFindingError } from '../../../src/domain/finding.js';
 import type { Reading } from '../../../src/domain/monitor/reading.js';
 import { type Discovered, discover } from '../observe/discover.js';
 import { sendHttpRequest, type HttpAccess, type HttpOutcome } from '../observe/http.js';
@@ -27,7 +27,7 @@ const OLDEST = { major: 6, minor: 5 };
  * and clocks.
  */
 export async function clusterFindings(subject: TikvSettings, deps: ClusterDeps): Promise<Finding[]> {
-  const access = await deps.access(subject).catch((error: unknown) => wordsOf(error));
+  const access = await deps.access(subject).catch((error: unknown) => formatFindingError(error));
   if (typeof access === 'string') return [fix(`${subject.name} access`, access)];
   const endpoints = await Promise.all(subject.pd.endpoints.map((origin) => observeEndpoint(origin, access, deps.now)));
   const found = await discover({
@@ -123,11 +123,11 @@ async function observeHealth(
 ): Promise<Health> {
   const began = now();
   const outcome = await sendHttpRequest({ origin: clientUrl, method: 'GET', path: '/health', deadlineMs: requestMs, access });
-  return { name, outcome, offsetMs: outcome.kind === 'answered' ? offsetOf(outcome.date, (began + now()) / 2) : null };
+  return { name, outcome, offsetMs: outcome.kind === 'answered' ? getClockOffsetMs(outcome.date, (began + now()) / 2) : null };
 }
 
 /** The `Date` header is truncated to whole seconds. Adding half a second limits the error to half a second. */
-function offsetOf(date: string | undefined, middle: number): number | null {
+function getClockOffsetMs(date: string | undefined, middle: number): number | null {
   const said = date === undefined ? Number.NaN : Date.parse(date);
   return Number.isNaN(said) ? null : Math.round(said + 500 - middle);
 }

@@ -27,7 +27,7 @@ const configSchema = z.object({
  *
  * @throws MedicError `MEDIC_PD_UNREADABLE`.
  */
-export async function likenessOf(
+export async function fetchClusterSpec(
   { pd: { endpoints } }: TikvSettings,
   { access, now: clock }: { readonly access: HttpAccess; readonly now: () => number },
 ): Promise<Likeness> {

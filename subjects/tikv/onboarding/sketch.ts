@@ -1,6 +1,6 @@
 import { stringify } from 'yaml';
 import { counted } from '../../../src/domain/render/story.js';
-import { addressOf } from '../../../src/subject/address.js';
+import { parseAddress } from '../../../src/subject/address.js';
 import type { HostSketch, Sketch } from '../../../src/subject/onboarding.js';
 import type { TikvInventory } from '../inventory.js';
 import type { Discovered } from '../observe/discover.js';
@@ -36,7 +36,7 @@ export function sketchOfPd(
   return {
     from: `the PD of cluster ${clusterId}`,
     lines: pdLines(endpoints, given.tls && pem, given.tls?.serverName),
-    hosts: hostsOf(inventory),
+    hosts: draftHosts(inventory),
     words: counted(endpoints.length, 'PD endpoint'),
   };
 }
@@ -74,13 +74,13 @@ const scalar = (text: string): string => stringify(text, { lineWidth: 0 }).trim(
  * Lists hosts with their units, named by port as TiUP does. PD does not report the port that a TiFlash unit is named
  * after, so the default is assumed.
  */
-function hostsOf({ pd, stores }: TikvInventory): HostSketch[] {
+function draftHosts({ pd, stores }: TikvInventory): HostSketch[] {
   const units = [
-    ...pd.map(({ clientUrl }) => ({ ...addressOf(new URL(clientUrl).host), kind: 'pd' })),
+    ...pd.map(({ clientUrl }) => ({ ...parseAddress(new URL(clientUrl).host), kind: 'pd' })),
     ...stores.map(({ address, engine }) =>
       engine === 'tiflash'
-        ? { ...addressOf(address), kind: engine, port: TIFLASH_PORT }
-        : { ...addressOf(address), kind: 'tikv' },
+        ? { ...parseAddress(address), kind: engine, port: TIFLASH_PORT }
+        : { ...parseAddress(address), kind: 'tikv' },
     ),
   ];
   return [...new Set(units.map(({ host }) => host))].map((address) => ({

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import * as z from 'zod';
 import { parseYaml, readConfigText } from '../../../src/config/yaml-file.js';
-import { addressOf, addressText } from '../../../src/subject/address.js';
+import { parseAddress, addressText } from '../../../src/subject/address.js';
 import type { HostSketch } from '../../../src/subject/onboarding.js';
 
 /** Default port of TiFlash's legacy protocol. TiUP names the unit after it. */
@@ -59,10 +59,10 @@ export async function loadTiup(path: string): Promise<TiupCluster> {
   return {
     endpoints: meta.topology.pd_servers.map(
       ({ host, manage_host, client_port }) =>
-        `${tls ? 'https' : 'http'}://${addressText({ host: addressOf(manage_host ?? host).host, port: String(client_port) })}`,
+        `${tls ? 'https' : 'http'}://${addressText({ host: parseAddress(manage_host ?? host).host, port: String(client_port) })}`,
     ),
     ...(tls ? { tls: certificatesIn(dirname(resolve(path))) } : {}),
-    hosts: hostsOf(meta, keptIn(dirname(resolve(path)), 'ssh', 'id_rsa')),
+    hosts: draftHosts(meta, keptIn(dirname(resolve(path)), 'ssh', 'id_rsa')),
   };
 }
 
@@ -80,14 +80,14 @@ function keptIn(folder: string, ...names: readonly string[]): string | null {
   return existsSync(path) ? path : null;
 }
 
-function hostsOf({ user, topology }: z.infer<typeof Meta>, identity: string | null): HostSketch[] {
+function draftHosts({ user, topology }: z.infer<typeof Meta>, identity: string | null): HostSketch[] {
   const { global, pd_servers, tikv_servers, tiflash_servers } = topology;
   const units = [
     ...pd_servers.map((server) => ({ ...server, unit: `pd-${server.client_port}` })),
     ...tikv_servers.map((server) => ({ ...server, ...advertised(server), unit: `tikv-${server.port}` })),
     // A TiFlash unit is named after a different port from the one that PD reports.
     ...tiflash_servers.map((server) => ({ ...server, unit: `tiflash-${server.tcp_port}` })),
-  ].map((server) => ({ ...server, host: addressOf(server.host).host }));
+  ].map((server) => ({ ...server, host: parseAddress(server.host).host }));
   const first = units.filter(({ host }, index) => units.findIndex((other) => other.host === host) === index);
   return first.map(({ host, manage_host, ssh_port = global.ssh_port ?? 22 }) => ({
     address: host,
@@ -95,7 +95,7 @@ function hostsOf({ user, topology }: z.infer<typeof Meta>, identity: string | nu
     ssh: {
       user: user ?? global.user ?? 'tidb',
       ...(ssh_port === 22 ? {} : { port: ssh_port }),
-      ...(manage_host ? { address: addressOf(manage_host).host } : {}),
+      ...(manage_host ? { address: parseAddress(manage_host).host } : {}),
       ...(identity ? { identity } : {}),
     },
     ...(global.systemd_mode === 'user' ? { systemd: 'user' } : {}),

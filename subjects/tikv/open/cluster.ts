@@ -8,14 +8,14 @@ import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
 import { observeHostStates } from '../../shared/host-diagnostics/look.js';
 import { observeProcesses } from '../../shared/processes/look.js';
 import { fleetTikv } from '../fleet.js';
-import { aboutOf } from '../invariants/alerts.js';
-import { endpointsOf, nodeAt } from '../inventory.js';
+import { resolveAlertTarget } from '../invariants/alerts.js';
+import { buildEndpointMap, nodeAt } from '../inventory.js';
 import { type ClientsWatch, watchClients } from '../observe/clients.js';
 import { listConnections } from '../observe/connections.js';
 import { discover, unseenInventory } from '../observe/discover.js';
 import { createTikvObserver } from '../observe/eyes.js';
 import { createFleetObserver, type FleetObserver, type FleetObserverOptions, type Found } from '../observe/fleet-eyes.js';
-import { gentlenessOf } from '../observe/gently.js';
+import { computePollingBudget } from '../observe/gently.js';
 import type { HttpAccess } from '../observe/http.js';
 import { withMemberData } from '../observe/member-data.js';
 import type { TikvState } from '../picture.js';
@@ -23,7 +23,7 @@ import { PROGRAMS, servicesManager } from '../processes.js';
 import { PROFILES } from '../profiles.js';
 import type { TikvSettings } from '../settings.js';
 import { readAccess } from './access.js';
-import { unitsOf } from './units-of.js';
+import { mapNodesToUnits } from './units-of.js';
 
 /** Minimum timeout for host commands. An SSH login takes time, however short the sample interval is. */
 const LOGIN_MS = 8_000;
@@ -50,7 +50,7 @@ export async function openCluster(settings: TikvSettings, deps: OpenDeps): Promi
   return {
     subject: fleetTikv({
       name: settings.name,
-      units: () => unitsOf(eyes.inventory(), settings.hosts),
+      units: () => mapNodesToUnits(eyes.inventory(), settings.hosts),
       hosts: [...hosts.keys()],
       hasClients: settings.clients !== undefined,
     }),
@@ -63,9 +63,9 @@ export async function openCluster(settings: TikvSettings, deps: OpenDeps): Promi
     },
     hosts,
     hostless,
-    endpoints: () => endpointsOf(eyes.inventory()),
+    endpoints: () => buildEndpointMap(eyes.inventory()),
     nodeAt: (address) => nodeAt(eyes.inventory(), address),
-    aboutOf: (alert) => aboutOf(alert, eyes.last()),
+    aboutOf: (alert) => resolveAlertTarget(alert, eyes.last()),
   };
 }
 
@@ -82,7 +82,7 @@ async function openObserver(
   const openOn: FleetObserverOptions['openEyes'] = (inventory, ports, clusterId) => {
     const told = () =>
       clients?.reading((address) => inventory.stores.find((one) => one.address === address)?.name ?? null);
-    const units = unitsOf(inventory, known);
+    const units = mapNodesToUnits(inventory, known);
     const members = units.filter(({ node }) => inventory.pd.some(({ name: member }) => member === node));
     return createTikvObserver({
       inventory,
@@ -115,7 +115,7 @@ async function openObserver(
       clock: now,
       access: access.current,
       ports,
-      gently: gentlenessOf(profile, {
+      gently: computePollingBudget(profile, {
         ...{ members: inventory.pd.length, stores: inventory.stores.length },
         ...{ clusters: watched, endpoints },
       }),

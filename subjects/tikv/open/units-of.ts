@@ -1,16 +1,16 @@
 import type { HostSettings } from '../../../src/subject/settings.js';
 import type { Service } from '../../shared/processes/manager.js';
-import { serviceOf } from '../../shared/processes/service-of.js';
+import { buildService } from '../../shared/processes/service-of.js';
 import type { InventoryStore, TikvInventory } from '../inventory.js';
 
 /**
  * Returns the units that run a cluster's nodes on accessible hosts. A unit is matched by its node's port, following
  * TiUP's naming (`tikv-20160`, `pd-2379`). If a host has one node and one unit, the unit can have any name.
  */
-export function unitsOf({ pd, stores }: TikvInventory, hosts: readonly HostSettings[]): readonly Service[] {
+export function mapNodesToUnits({ pd, stores }: TikvInventory, hosts: readonly HostSettings[]): readonly Service[] {
   const nodes = [
-    ...pd.map(({ name, clientUrl }) => ({ node: name, engine: undefined, ...placeOf(new URL(clientUrl).host) })),
-    ...stores.map(({ name, address, engine }) => ({ node: name, engine, ...placeOf(address) })),
+    ...pd.map(({ name, clientUrl }) => ({ node: name, engine: undefined, ...splitHostAndPort(new URL(clientUrl).host) })),
+    ...stores.map(({ name, address, engine }) => ({ node: name, engine, ...splitHostAndPort(address) })),
   ];
   return hosts
     .filter(({ transport }) => transport !== 'none')
@@ -18,7 +18,7 @@ export function unitsOf({ pd, stores }: TikvInventory, hosts: readonly HostSetti
       const here = nodes.filter(({ address }) => address === host.address);
       return here.flatMap(({ node, port, engine }) => {
         const name = unitFor({ port, engine }, host.services, here.length === 1);
-        return name === null ? [] : [serviceOf(host, { node, name })];
+        return name === null ? [] : [buildService(host, { node, name })];
       });
     });
 }
@@ -35,7 +35,7 @@ function unitFor({ port, engine }: Wanted, services: readonly string[], isAlone:
   return byPort ?? (isAlone && names.length === 1 ? (names[0] ?? null) : null);
 }
 
-function placeOf(hostAndPort: string): { readonly address: string; readonly port: string } {
+function splitHostAndPort(hostAndPort: string): { readonly address: string; readonly port: string } {
   const at = hostAndPort.lastIndexOf(':');
   return { address: hostAndPort.slice(0, at).replace(/^\[(.*)\]$/, '$1'), port: hostAndPort.slice(at + 1) };
 }

@@ -4,11 +4,11 @@ import { formatAge } from '../../shared/verdicts/age.js';
 import type { PdStore, TikvState } from '../picture.js';
 import { PROFILES } from '../profiles.js';
 import { isTiFlashStore } from './engine.js';
-import { ageIn, pdNamed, timesOf } from './look-up.js';
-import { pdOpinionOf } from './pd-opinion.js';
+import { ageIn, pdNamed, getTimings } from './look-up.js';
+import { getPdStoreView } from './pd-opinion.js';
 
 /** Lists the conditions in a TiKV cluster state that look wrong but are expected. */
-export const expectationsOf = (picture: TikvState): readonly Expectation[] => [
+export const listExpectations = (picture: TikvState): readonly Expectation[] => [
   ...plannedStops(picture),
   ...coldStart(picture),
   ...evenByScore(picture),
@@ -35,7 +35,7 @@ function coldStart(picture: TikvState): Expectation[] {
   const startedAt = pdNamed(picture, leader)?.startedAt;
   if (!startedAt?.known) return [];
   const ageMs = ageIn(picture, startedAt.value);
-  const { coldStartMs } = timesOf(picture);
+  const { coldStartMs } = getTimings(picture);
   if (ageMs > coldStartMs) return [];
   const reason = `PD's leader ${leader} started ${formatAge(ageMs)} ago; PD schedules nothing for up to ${formatAge(coldStartMs)}`;
   return [{ kind: 'cold-start', target: null, reason }];
@@ -45,7 +45,7 @@ function coldStart(picture: TikvState): Expectation[] {
 function evenByScore(picture: TikvState): Expectation[] {
   const opinions = picture.vitals.stores
     .filter((store) => !isTiFlashStore(store))
-    .map((store) => pdOpinionOf(picture, store));
+    .map((store) => getPdStoreView(picture, store));
   const stores = opinions.flatMap((opinion) => (opinion.kind === 'listed' ? [opinion.store] : []));
   if (stores.length < opinions.length || stores.some(({ state }) => state !== 'Up')) return [];
   const { leaderSpread } = PROFILES[picture.profile].remark;

@@ -1,14 +1,14 @@
 import type { BasisFact } from '../../../src/domain/approval/proposal.js';
 import type { Target } from '../../../src/domain/ids.js';
 import type { TikvState } from '../picture.js';
-import { pdNamed, storeNamed, witnessOf } from './look-up.js';
+import { pdNamed, storeNamed, getProcessStatus } from './look-up.js';
 
 /**
  * Returns the facts that identify a node: its ID in PD and its process start time. If PD itself is down, the ID is
  * `unknown` and the process status alone identifies the process.
  */
-export function identityOf(picture: TikvState, target: Target): readonly BasisFact[] {
-  const witness = witnessOf(picture, target);
+export function getIdentityFacts(picture: TikvState, target: Target): readonly BasisFact[] {
+  const witness = getProcessStatus(picture, target);
   const store = storeNamed(picture, target);
   const role = store ? 'store' : pdNamed(picture, target) ? 'pd' : 'none';
   const id = store?.pd.known ? (store.pd.value?.id ?? 'not listed') : 'unknown';

@@ -5,7 +5,7 @@ import type { PdMember, Reach, Store, TikvState } from '../picture.js';
 import { type ClusterTimes, PROFILES } from '../profiles.js';
 
 /** Returns the time thresholds that apply to this cluster state. */
-export const timesOf = ({ profile }: TikvState): ClusterTimes => PROFILES[profile].cluster;
+export const getTimings = ({ profile }: TikvState): ClusterTimes => PROFILES[profile].cluster;
 
 export const storeNamed = ({ vitals }: TikvState, name: Target): Store | null =>
   vitals.stores.find((store) => store.name === name) ?? null;
@@ -14,13 +14,13 @@ export const pdNamed = ({ vitals }: TikvState, name: Target): PdMember | null =>
   vitals.pd.find((member) => member.name === name) ?? null;
 
 /** Returns the process status of a store or PD member, as reported by its host. */
-export function witnessOf(picture: TikvState, node: Target): Reading<ProcessStatus> {
+export function getProcessStatus(picture: TikvState, node: Target): Reading<ProcessStatus> {
   const found = storeNamed(picture, node) ?? pdNamed(picture, node);
   return found?.witness ?? buildUnknownNodeGap(picture, node);
 }
 
 /** Returns the result of Medic's own request to a store or PD member. */
-export function reachOf(picture: TikvState, node: Target): Reading<Reach> {
+export function getReachability(picture: TikvState, node: Target): Reading<Reach> {
   const found = storeNamed(picture, node) ?? pdNamed(picture, node);
   return found?.reach ?? buildUnknownNodeGap(picture, node);
 }

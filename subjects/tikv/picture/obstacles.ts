@@ -2,8 +2,8 @@ import type { Target } from '../../../src/domain/ids.js';
 import type { Removal } from '../../shared/host-diagnostics/firewall/ruleset.js';
 import type { HostTraffic, RuleFinding } from '../../shared/host-diagnostics/traffic.js';
 import type { TikvState } from '../picture.js';
-import { wayOf, describeNetworkQuality } from './round-trips.js';
-import { hostStateOf } from './volumes.js';
+import { getNetworkQuality, describeNetworkQuality } from './round-trips.js';
+import { getHostState } from './volumes.js';
 
 /**
  * `packet-filter` is a firewall rule that blocks connections between members. `slow-queue` is a traffic shaper that
@@ -41,7 +41,7 @@ export interface ObstacleCheck {
 }
 
 export function checkObstacles(picture: TikvState, node: Target, kind: ObstacleKind): ObstacleCheck {
-  const traffic = hostStateOf(picture, node)?.traffic;
+  const traffic = getHostState(picture, node)?.traffic;
   if (!traffic) return { obstacles: [], doubt: `the host of ${node} could not be queried` };
   return kind === 'packet-filter' ? checkRules(picture, node, traffic) : checkQueues(picture, node, traffic);
 }
@@ -79,7 +79,7 @@ function isAllowlist({ units = [], vitals }: TikvState, { scope, connections }: 
 /** Blames a queue only while it is delaying packets and the host's round trips are worse than those of other hosts. */
 function checkQueues(picture: TikvState, node: Target, { queues, rulesGap }: HostTraffic): ObstacleCheck {
   if (queues === null) return { obstacles: [], doubt: `the queues on the host of ${node} could not be read` };
-  const way = wayOf(picture, node);
+  const way = getNetworkQuality(picture, node);
   const isHarmed = way !== null && (way.isSlow || way.isLossy);
   const obstacles = queues.flatMap(({ name, activity, removal }): Obstacle[] =>
     activity !== null && isHarmed
@@ -121,7 +121,7 @@ export function whereObstructed(picture: TikvState, node: Target): Target {
   const [shown] = OBSTACLE_KINDS.flatMap((kind) => listObstaclesAgainst(picture, node, kind));
   if (shown) return shown.node;
   const mayApply = (at: Target) =>
-    hostStateOf(picture, at)?.traffic?.rules.some(({ connections }) =>
+    getHostState(picture, at)?.traffic?.rules.some(({ connections }) =>
       connections.some(({ from, to }) => from === node || to === node),
     );
   const others = (picture.units ?? []).map((unit) => unit.node);
@@ -135,7 +135,7 @@ export function summariseObstacles(picture: TikvState): readonly string[] {
   const nodes = [...new Map(picture.units?.map(({ host, node }) => [host, node])).values()];
   const parts = nodes.flatMap((node) => {
     const found = OBSTACLE_KINDS.flatMap((kind) => checkObstacles(picture, node, kind).obstacles);
-    const doubtful = hostStateOf(picture, node)?.traffic?.rules.find(({ status }) => status === 'suspected');
+    const doubtful = getHostState(picture, node)?.traffic?.rules.find(({ status }) => status === 'suspected');
     return [
       ...found.map(
         ({ name, removal }) => `\`${node} ${name}\` harms traffic${removal ? '' : ' and must not be deleted'}`,

@@ -86,7 +86,7 @@ export function describeSchedulingBlocker(brake: Brake): string {
 }
 
 /** Returns the current value of a limit, or `null` if PD did not report it. */
-export function limitOf({ limits }: Scheduling, name: LimitName): number | null {
+export function getScheduleLimit({ limits }: Scheduling, name: LimitName): number | null {
   if (!limits.known) return null;
   const { leaders, regions, replicas } = limits.value;
   return { 'leader-schedule-limit': leaders, 'region-schedule-limit': regions, 'replica-schedule-limit': replicas }[
@@ -95,12 +95,12 @@ export function limitOf({ limits }: Scheduling, name: LimitName): number | null 
 }
 
 /** Returns a store's limit in peers per minute, or `null` if PD did not report it. */
-export function storeLimitOf(picture: TikvState, store: string, name: StoreLimitName): number | null {
-  const id = idsOf(picture).find((one) => one.name === store)?.id;
-  return id === undefined ? null : rateOf(picture, id, name);
+export function getStoreLimit(picture: TikvState, store: string, name: StoreLimitName): number | null {
+  const id = listStoreIds(picture).find((one) => one.name === store)?.id;
+  return id === undefined ? null : getStoreLimitById(picture, id, name);
 }
 
-function rateOf({ vitals: { scheduling } }: TikvState, id: string, name: StoreLimitName): number | null {
+function getStoreLimitById({ vitals: { scheduling } }: TikvState, id: string, name: StoreLimitName): number | null {
   const { limits } = scheduling;
   return (limits.known && limits.value.stores[id]?.[name]) || null;
 }
@@ -109,13 +109,13 @@ export const isStrangled = (rate: number): boolean => rate < STRANGLED_BELOW;
 
 function limitsAtZero(scheduling: Scheduling): Brake[] {
   const names = Object.keys(SHIPPED_LIMITS) as LimitName[];
-  return names.filter((name) => limitOf(scheduling, name) === 0).map((limit) => ({ kind: 'limit', limit }));
+  return names.filter((name) => getScheduleLimit(scheduling, name) === 0).map((limit) => ({ kind: 'limit', limit }));
 }
 
 function strangledStores(picture: TikvState): Brake[] {
-  return idsOf(picture).flatMap(({ name: store, id }) =>
+  return listStoreIds(picture).flatMap(({ name: store, id }) =>
     STORE_LIMITS.flatMap((limit): Brake[] => {
-      const rate = rateOf(picture, id, limit);
+      const rate = getStoreLimitById(picture, id, limit);
       return rate !== null && isStrangled(rate) ? [{ kind: 'store-limit', store, limit, rate }] : [];
     }),
   );
@@ -126,5 +126,5 @@ const weightless = ({ vitals }: TikvState): Brake[] =>
     pd.known && pd.value?.weights?.leader === 0 ? [{ kind: 'leader-weight', store }] : [],
   );
 
-const idsOf = ({ vitals }: TikvState) =>
+const listStoreIds = ({ vitals }: TikvState) =>
   vitals.stores.flatMap(({ name, pd }) => (pd.known && pd.value ? [{ name, id: pd.value.id }] : []));

@@ -1,6 +1,6 @@
 import { formatAge } from '../../shared/verdicts/age.js';
 import type { PdLeadership, PdStore, Store, TikvState } from '../picture.js';
-import { ageIn, doesAnswer, timesOf } from './look-up.js';
+import { ageIn, doesAnswer, getTimings } from './look-up.js';
 
 /** PD's view of a store, corrected for what PD cannot know yet. */
 export type PdOpinion =
@@ -16,10 +16,10 @@ export type PdOpinion =
  * with heartbeats minutes old, until it hears from each. Silence is therefore counted from the takeover, and the result
  * is unknown until a store could have become Disconnected under this leader.
  */
-export function pdOpinionOf(picture: TikvState, { pd }: Store): PdOpinion {
+export function getPdStoreView(picture: TikvState, { pd }: Store): PdOpinion {
   if (!pd.known) return { kind: 'unknown', why: `PD unreadable: ${pd.reason}` };
   if (pd.value === null) return { kind: 'unlisted' };
-  const blindness = isSilent(pd.value) ? blindnessOf(picture, pd.value) : null;
+  const blindness = isSilent(pd.value) ? explainStalePdView(picture, pd.value) : null;
   if (blindness !== null) return { kind: 'unknown', why: blindness };
   const { lastHeartbeat } = pd.value;
   return { kind: 'listed', store: pd.value, silentMs: lastHeartbeat === null ? null : ageIn(picture, lastHeartbeat) };
@@ -28,7 +28,7 @@ export function pdOpinionOf(picture: TikvState, { pd }: Store): PdOpinion {
 /** Checks that the store is `Up` and that its last heartbeat is within PD's Disconnected threshold. */
 export function isFreshlyUp(picture: TikvState, opinion: PdOpinion): boolean {
   if (opinion.kind !== 'listed' || opinion.store.state !== 'Up') return false;
-  return opinion.silentMs !== null && opinion.silentMs <= timesOf(picture).disconnectedMs;
+  return opinion.silentMs !== null && opinion.silentMs <= getTimings(picture).disconnectedMs;
 }
 
 /**
@@ -36,10 +36,10 @@ export function isFreshlyUp(picture: TikvState, opinion: PdOpinion): boolean {
  */
 export function isLost(picture: TikvState, store: Store): boolean {
   if (store.reach.known && !doesAnswer(store.reach.value)) return true;
-  const opinion = pdOpinionOf(picture, store);
+  const opinion = getPdStoreView(picture, store);
   if (opinion.kind !== 'listed') return false;
   // A store that dies while it is being removed stays Offline.
-  const isOverdue = opinion.silentMs === null || opinion.silentMs > timesOf(picture).disconnectedMs;
+  const isOverdue = opinion.silentMs === null || opinion.silentMs > getTimings(picture).disconnectedMs;
   return isSilent(opinion.store) || (opinion.store.state === 'Offline' && isOverdue);
 }
 
@@ -55,13 +55,13 @@ export function youthOfLeader(picture: TikvState, withinMs: number): string | nu
 
 const isSilent = ({ state }: PdStore): boolean => state === 'Disconnected' || state === 'Down';
 
-function blindnessOf(picture: TikvState, store: PdStore): string | null {
+function explainStalePdView(picture: TikvState, store: PdStore): string | null {
   const { leadership } = picture.vitals;
   if (!leadership.known) return `PD unreadable: ${leadership.reason}`;
   if (store.lastHeartbeat === null) return firstHeartbeatNotDue(picture, store);
-  if (hasHeardOf(leadership.value, store)) return null;
+  if (hasReceivedHeartbeat(leadership.value, store)) return null;
   const ledMs = ageIn(picture, leadership.value.seenSince);
-  if (ledMs > timesOf(picture).disconnectedMs) return null;
+  if (ledMs > getTimings(picture).disconnectedMs) return null;
   return `PD's leader ${leadership.value.leader ?? '-'} is known for ${formatAge(ledMs)} and had no heartbeat of it yet`;
 }
 
@@ -69,7 +69,7 @@ function blindnessOf(picture: TikvState, store: PdStore): string | null {
  * Checks whether the current leader has had a heartbeat from the store. Scores exist only in the leader's memory, so a
  * score proves that it has.
  */
-function hasHeardOf({ seenSince, seenBy }: PdLeadership, { lastHeartbeat, slowScore }: PdStore): boolean {
+function hasReceivedHeartbeat({ seenSince, seenBy }: PdLeadership, { lastHeartbeat, slowScore }: PdStore): boolean {
   if (lastHeartbeat !== null && lastHeartbeat >= seenSince) return true;
   return seenBy === 'first-look' && slowScore !== null;
 }
@@ -78,6 +78,6 @@ function hasHeardOf({ seenSince, seenBy }: PdLeadership, { lastHeartbeat, slowSc
 function firstHeartbeatNotDue(picture: TikvState, { startedAt }: PdStore): string | null {
   if (startedAt === null) return null;
   const sinceStart = ageIn(picture, startedAt);
-  if (sinceStart > 2 * timesOf(picture).storeHeartbeatMs) return null;
+  if (sinceStart > 2 * getTimings(picture).storeHeartbeatMs) return null;
   return `it started ${formatAge(sinceStart)} ago and its first heartbeat is not due yet`;
 }

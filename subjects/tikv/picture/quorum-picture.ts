@@ -6,8 +6,8 @@ import { describeProcessStatus } from '../../shared/processes/status.js';
 import { formatAge } from '../../shared/verdicts/age.js';
 import type { PdMember, PlacedRegion, Store, TikvState } from '../picture.js';
 import { isTiFlashStore } from './engine.js';
-import { doesAnswer, timesOf } from './look-up.js';
-import { type PdOpinion, pdOpinionOf, youthOfLeader } from './pd-opinion.js';
+import { doesAnswer, getTimings } from './look-up.js';
+import { type PdOpinion, getPdStoreView, youthOfLeader } from './pd-opinion.js';
 import { describePdMember, pdMajority } from './pd-quorum.js';
 import { describeReachability } from './words.js';
 
@@ -23,7 +23,7 @@ export function buildQuorumState(picture: TikvState): QuorumState {
       ...vitals.stores.map((store) => storeMember(picture, store)),
       ...vitals.pd.map((member) => pdMember(member)),
     ],
-    gap: gapOf(picture),
+    gap: explainIncompleteData(picture),
   };
 }
 
@@ -61,7 +61,7 @@ function regionGroup({ id, voters, pending, down }: PlacedRegion): Group {
 }
 
 function storeMember(picture: TikvState, store: Store): Member {
-  const opinion = pdOpinionOf(picture, store);
+  const opinion = getPdStoreView(picture, store);
   return {
     id: store.name,
     ...(store.pd.known && store.pd.value ? { aka: [`store-${store.pd.value.id}`] } : {}),
@@ -97,7 +97,7 @@ function storeTrouble(picture: TikvState, { name, reach, witness }: Store, opini
 
 /** Checks whether a heartbeat has been missed, allowing half an interval for delays. */
 function isOverdue(picture: TikvState, { silentMs }: Extract<PdOpinion, { kind: 'listed' }>): boolean {
-  return silentMs === null || silentMs > 1.5 * timesOf(picture).storeHeartbeatMs;
+  return silentMs === null || silentMs > 1.5 * getTimings(picture).storeHeartbeatMs;
 }
 
 function pdMember(member: PdMember): Member {
@@ -122,7 +122,7 @@ function pdTrouble(member: PdMember): string | null {
  * Returns the reason why PD's data is unreliable: its leader is too new to know about pending peers, or no member
  * responds.
  */
-const gapOf = (picture: TikvState): string | null => youthOfLeader(picture, timesOf(picture).regionHeartbeatMs);
+const explainIncompleteData = (picture: TikvState): string | null => youthOfLeader(picture, getTimings(picture).regionHeartbeatMs);
 
 function oldestFact({ at, placement, vitals }: TikvState): Instant {
   const facts = [placement, vitals.leadership, ...vitals.stores.flatMap(({ pd, witness }) => [pd, witness])];

@@ -1,17 +1,17 @@
 import type { Store, TikvState } from '../picture.js';
-import { timesOf } from './look-up.js';
-import { type PdOpinion, pdOpinionOf } from './pd-opinion.js';
+import { getTimings } from './look-up.js';
+import { type PdOpinion, getPdStoreView } from './pd-opinion.js';
 
 /** PD has heard of it lately, whatever state it calls it. */
 export const isHeard = (picture: TikvState, opinion: PdOpinion): boolean =>
-  opinion.kind === 'listed' && opinion.silentMs !== null && opinion.silentMs <= timesOf(picture).disconnectedMs;
+  opinion.kind === 'listed' && opinion.silentMs !== null && opinion.silentMs <= getTimings(picture).disconnectedMs;
 
 /**
  * A host that was taken away without a word to PD: silent for longer than a store may be, without a region, and no process of it
  * known to run. PD lists it until somebody deletes it.
  */
 export function isLeftBehind(picture: TikvState, store: Store): boolean {
-  const opinion = pdOpinionOf(picture, store);
+  const opinion = getPdStoreView(picture, store);
   if (opinion.kind !== 'listed' || opinion.store.state !== 'Down' || opinion.store.regions > 0) return false;
   const mayRun = store.witness.known && store.witness.value.state !== 'exited';
   return !mayRun && (!store.reach.known || store.reach.value.kind !== 'answers');

@@ -1,8 +1,8 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { isFarBehind } from '../../shared/host-diagnostics/round-trips.js';
 import type { TikvState } from '../picture.js';
-import { membersOf } from './members.js';
-import { hostStateOf } from './volumes.js';
+import { listMembers } from './members.js';
+import { getHostState } from './volumes.js';
 
 /** The way from the host of a node to others and back, beside that of other hosts. */
 export interface Way {
@@ -18,9 +18,9 @@ const LOSSY = 0.4;
 const TIMES_OTHERS = 3;
 
 /** By the kernels of the hosts, which a busy process does not delay; `null`: too few of them tell. */
-export function wayOf(picture: TikvState, node: Target): Way | null {
+export function getNetworkQuality(picture: TikvState, node: Target): Way | null {
   const host = picture.units?.find((unit) => unit.node === node)?.host;
-  const own = hostStateOf(picture, node)?.roundTrips;
+  const own = getHostState(picture, node)?.roundTrips;
   const others = Object.entries(picture.hosts ?? {}).flatMap(([name, state]) =>
     name !== host && state.known && state.value.roundTrips ? [state.value.roundTrips] : [],
   );
@@ -57,11 +57,11 @@ export interface Cut {
  * With whom a node cannot talk, and in which direction: who is called and whose answer does not arrive there sends in vain; where
  * neither hears a call, nothing gets through at all.
  */
-export function cutsOf(picture: TikvState, node: Target): readonly Cut[] {
-  const members = membersOf(picture);
+export function listBrokenLinks(picture: TikvState, node: Target): readonly Cut[] {
+  const members = listMembers(picture);
   const addressOf = (name: Target) => members.find((member) => member.name === name)?.address;
   const hears = (from: Target, to: Target) =>
-    hostStateOf(picture, from)?.roundTrips?.worst.find(({ address }) => address === addressOf(to))?.hears;
+    getHostState(picture, from)?.roundTrips?.worst.find(({ address }) => address === addressOf(to))?.hears;
   return members.flatMap(({ name: other }) => {
     const [here, there] = [hears(node, other), hears(other, node)];
     if (other === node || (here === undefined && there === undefined)) return [];
@@ -81,9 +81,9 @@ export interface Waiting {
 const STARVED = 60;
 
 /** `null`: the host does not count it. */
-export function waitingOf(picture: TikvState, node: Target): Waiting | null {
+export function getCpuPressure(picture: TikvState, node: Target): Waiting | null {
   const shares = (picture.units ?? []).flatMap((unit) => {
-    const waiting = hostStateOf(picture, unit.node)?.waiting;
+    const waiting = getHostState(picture, unit.node)?.waiting;
     return waiting ? [{ node: unit.node, percent: waiting[unit.name] ?? 0 }] : [];
   });
   const own = shares.find((share) => share.node === node);

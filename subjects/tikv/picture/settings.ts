@@ -1,12 +1,12 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { ChangedSetting } from '../../shared/host-diagnostics/setting.js';
 import type { TikvState } from '../picture.js';
-import { hostStateOf } from './volumes.js';
+import { getHostState } from './volumes.js';
 
 /** What changed lately in how the process of a node is run. */
-export function settingsOf(picture: TikvState, node: Target): readonly ChangedSetting[] {
+export function listChangedSettings(picture: TikvState, node: Target): readonly ChangedSetting[] {
   const name = picture.units?.find((unit) => unit.node === node)?.name;
-  return (hostStateOf(picture, node)?.settings ?? []).filter(({ unit }) => unit === name);
+  return (getHostState(picture, node)?.settings ?? []).filter(({ unit }) => unit === name);
 }
 
 /** `/etc/systemd/system/tikv-20160.service.d/limits.conf says LimitNOFILE=20` */

@@ -14,20 +14,20 @@ export const SHIPPED_SETTINGS: ShippedSettings = {
   asks: [buildPdQuery('/pd/api/v1/config'), buildPdQuery('/pd/api/v1/config/default')],
   compare: ([now, shipped]) =>
     SECTIONS.flatMap((section) => {
-      const [ours, theirs] = [sectionOf(now, section), sectionOf(shipped, section)];
+      const [ours, theirs] = [getSection(now, section), getSection(shipped, section)];
       return Object.keys(theirs)
-        .filter((key) => !NOT_COMPARED.test(key) && key in ours && textOf(ours[key]) !== textOf(theirs[key]))
-        .map((key) => ({ name: `${section}.${key}`, value: textOf(ours[key]), shipped: textOf(theirs[key]) }));
+        .filter((key) => !NOT_COMPARED.test(key) && key in ours && formatValue(ours[key]) !== formatValue(theirs[key]))
+        .map((key) => ({ name: `${section}.${key}`, value: formatValue(ours[key]), shipped: formatValue(theirs[key]) }));
     }),
 };
 
-function sectionOf(config: unknown, section: string): Readonly<Record<string, unknown>> {
+function getSection(config: unknown, section: string): Readonly<Record<string, unknown>> {
   const found = (config as Record<string, unknown> | null)?.[section];
   return typeof found === 'object' && found !== null ? (found as Record<string, unknown>) : {};
 }
 
 /** PD writes some switches as text, and an empty list as `null` or `""`. */
-const textOf = (value: unknown): string => {
+const formatValue = (value: unknown): string => {
   if (value === null || value === undefined || value === '') return 'empty';
   return typeof value === 'object' ? JSON.stringify(value) : String(value);
 };

@@ -1,4 +1,4 @@
-import { factOf, isUnavailable, type Reading } from '../../../src/domain/monitor/reading.js';
+import { getValueOrNull, isUnavailable, type Reading } from '../../../src/domain/monitor/reading.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';
 import { formatAge } from '../../shared/verdicts/age.js';
 import type { ScoreRise, Store, TikvState } from '../picture.js';
@@ -7,7 +7,7 @@ import { doesAnswer } from './look-up.js';
 import { mixedVersions } from './maintenance.js';
 import { summariseObstacles } from './obstacles.js';
 import { brakesIn, describeSchedulingBlocker, foreignSchedulers } from './orders.js';
-import { pdOpinionOf } from './pd-opinion.js';
+import { getPdStoreView } from './pd-opinion.js';
 import { isUnchecked, membersInQuorum, describePdMember, pdMajority } from './pd-quorum.js';
 import { isDrained } from './trends.js';
 import { describeReachability, regionsHave } from './words.js';
@@ -16,7 +16,7 @@ import { describeReachability, regionsHave } from './words.js';
 const MAX_STORES_SHOWN = 6;
 
 /** Summarises the cluster state in a few lines. The first is the headline. */
-export function summaryOf(picture: TikvState): readonly string[] {
+export function summarizeTikvState(picture: TikvState): readonly string[] {
   const troubled = picture.vitals.stores.filter((store) => !isInOrder(picture, store) && !isOnlyUntold(picture, store));
   return [
     headline(picture),
@@ -41,9 +41,9 @@ function headline(picture: TikvState): string {
 /** What PD does not tell is not known to be down: `2 of 4 stores Up, 2 unknown`. */
 function describeStoreCounts(picture: TikvState): string {
   const { stores } = picture.vitals;
-  const unknown = stores.filter((store) => stateOf(picture, store) === 'unknown').length;
+  const unknown = stores.filter((store) => getStoreState(picture, store) === 'unknown').length;
   if (unknown > 0 && unknown === stores.length) return `state of ${unknown} stores unknown`;
-  const up = stores.filter((store) => stateOf(picture, store) === 'Up');
+  const up = stores.filter((store) => getStoreState(picture, store) === 'Up');
   // PD calls a dead store Up until its heartbeat is overdue.
   const doubted = up.filter((store) => !isInOrder(picture, store)).map(({ name }) => name);
   const doubt = doubted.length > 0 ? ` (${doubted.join(', ')} by PD's word only)` : '';
@@ -62,7 +62,7 @@ function describePdStatus(picture: TikvState): string {
 }
 
 const isInOrder = (picture: TikvState, store: Store): boolean =>
-  runsAndAnswers(store) && stateOf(picture, store) === 'Up';
+  runsAndAnswers(store) && getStoreState(picture, store) === 'Up';
 
 /** As far as we may look. */
 function runsAndAnswers(store: Store): boolean {
@@ -75,20 +75,20 @@ function isOnlyUntold(picture: TikvState, store: Store): boolean {
   return !picture.vitals.leadership.known && !store.pd.known && runsAndAnswers(store);
 }
 
-function stateOf(picture: TikvState, store: Store): string {
-  const opinion = pdOpinionOf(picture, store);
+function getStoreState(picture: TikvState, store: Store): string {
+  const opinion = getPdStoreView(picture, store);
   if (opinion.kind !== 'listed') return opinion.kind;
   return opinion.store.state;
 }
 
 function storeLine(picture: TikvState, store: Store): string {
-  const port = wordsOf(store.reach, describeReachability);
-  const host = wordsOf(store.witness, describeProcessStatus);
+  const port = formatReading(store.reach, describeReachability);
+  const host = formatReading(store.witness, describeProcessStatus);
   return `${store.name}: ${describePdStoreView(picture, store)}; status port: ${port}; host: ${host}`;
 }
 
 function describePdStoreView(picture: TikvState, store: Store): string {
-  const opinion = pdOpinionOf(picture, store);
+  const opinion = getPdStoreView(picture, store);
   // Why PD cannot be read stands in its own line.
   if (opinion.kind === 'unknown') return `PD's opinion unknown${store.pd.known ? ` (${opinion.why})` : ''}`;
   if (opinion.kind === 'unlisted') return 'not listed by PD';
@@ -107,7 +107,7 @@ function regionsLine({ vitals: { regions, leadership } }: TikvState): string {
   const { total, withLeader, pendingPeer, downPeer, missingPeer } = regions;
   if (![total, withLeader, pendingPeer, downPeer, missingPeer].some(({ known }) => known))
     return `regions: unknown${leadership.known ? ` (${total.known ? '' : total.reason})` : ''}`;
-  const count = (reading: Reading<number>) => wordsOf(reading, String);
+  const count = (reading: Reading<number>) => formatReading(reading, String);
   return (
     `regions: ${count(regions.total)}, with leader ${count(regions.withLeader)}, pending peer ` +
     `${count(regions.pendingPeer)}, down peer ${count(regions.downPeer)}, missing peer ${count(regions.missingPeer)}`
@@ -127,7 +127,7 @@ function leadersLine(picture: TikvState): string {
     return `leaders: unknown; ${answering} of ${stores.length} stores run and answer by themselves${rest}`;
   }
   const counts = picture.vitals.stores.map((store) => {
-    const opinion = pdOpinionOf(picture, store);
+    const opinion = getPdStoreView(picture, store);
     return { name: store.name, count: opinion.kind === 'listed' ? String(opinion.store.leaders) : '?' };
   });
   const sharing = (count: string) => counts.filter((one) => one.count === count).length;
@@ -164,9 +164,9 @@ function closedLine({ vitals: { stores } }: TikvState): readonly string[] {
 /** What only watching tells, and what PD was told; no line when there is nothing of it. */
 function signsLine(picture: TikvState): readonly string[] {
   const { scheduling, stores, trends } = picture.vitals;
-  const rises = (factOf(trends.rises) ?? []).filter(({ fellAt }) => fellAt === null);
+  const rises = (getValueOrNull(trends.rises) ?? []).filter(({ fellAt }) => fellAt === null);
   const drained = stores.filter(({ name }) => isDrained(picture, name)).map(({ name }) => `leaders left ${name}`);
-  const held = factOf(scheduling.held) ?? {};
+  const held = getValueOrNull(scheduling.held) ?? {};
   const added = (foreignSchedulers(scheduling) ?? []).flatMap(
     (name) => held[name]?.map((id) => `${name}-${id}`) ?? name,
   );
@@ -189,6 +189,6 @@ const MAX_RISES_SHOWN = 6;
 const describeScoreRise = ({ kind, reporter, about, from, to }: ScoreRise): string =>
   kind === 'store' ? `slow_score of ${about} ${from} to ${to}` : `${reporter} about ${about} ${from} to ${to}`;
 
-function wordsOf<T>(reading: Reading<T>, words: (value: T) => string): string {
+function formatReading<T>(reading: Reading<T>, words: (value: T) => string): string {
   return reading.known ? words(reading.value) : `unknown (${reading.reason})`;
 }

@@ -2,8 +2,8 @@ import type { Target } from '../../../src/domain/ids.js';
 import { mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { AnswerTimes, ScoreRise, TikvState } from '../picture.js';
 import { PROFILES } from '../profiles.js';
-import { ageIn, storeNamed, timesOf } from './look-up.js';
-import { isFreshlyUp, pdOpinionOf } from './pd-opinion.js';
+import { ageIn, storeNamed, getTimings } from './look-up.js';
+import { isFreshlyUp, getPdStoreView } from './pd-opinion.js';
 
 /** Whom a store's network trouble is with, by the scores that rose. */
 export interface NetworkTrouble {
@@ -20,7 +20,7 @@ export interface NetworkTrouble {
 }
 
 /** Network scores that rose between this store and others. */
-export function networkTroubleOf(picture: TikvState, store: Target): Reading<NetworkTrouble> {
+export function getNetworkProblems(picture: TikvState, store: Target): Reading<NetworkTrouble> {
   const { networkScore } = PROFILES[picture.profile].remark;
   return mapReading(picture.vitals.trends.rises, (rises) => {
     const network = rises.filter(({ kind, fellAt }) => kind === 'network' && fellAt === null);
@@ -41,7 +41,7 @@ export function networkTroubleOf(picture: TikvState, store: Target): Reading<Net
  * The rise of PD's slow_score of this store, which its own disk and processor raise and no network does. It grows by up to
  * the double per round, so that one bad moment lifts a high leftover by a quarter: less than the double means nothing.
  */
-export function slowRiseOf(picture: TikvState, store: Target): Reading<ScoreRise | null> {
+export function getSlowScoreRise(picture: TikvState, store: Target): Reading<ScoreRise | null> {
   const { slowScore } = PROFILES[picture.profile].remark;
   return mapReading(
     picture.vitals.trends.rises,
@@ -72,7 +72,7 @@ export function slowLinksIn({ profile, vitals: { trends } }: TikvState): Reading
     const found: SlowLinks[] = [];
     while (left.length > 0) {
       const named = [...new Set(left.flatMap(({ reporter, about }) => [reporter, about]))].sort();
-      const [most] = named.map((store) => linksOf(store, left)).sort(byWeight);
+      const [most] = named.map((store) => getStoreLinks(store, left)).sort(byWeight);
       if (!most) break;
       left = left.filter(({ reporter, about }) => reporter !== most.store && about !== most.store);
       if (most.worst >= networkScore) found.push(most);
@@ -81,7 +81,7 @@ export function slowLinksIn({ profile, vitals: { trends } }: TikvState): Reading
   });
 }
 
-function linksOf(store: Target, rises: readonly ScoreRise[]) {
+function getStoreLinks(store: Target, rises: readonly ScoreRise[]) {
   const own = rises.filter(({ reporter, about }) => reporter === store || about === store);
   return {
     store,
@@ -93,14 +93,14 @@ function linksOf(store: Target, rises: readonly ScoreRise[]) {
   };
 }
 
-type Weighed = ReturnType<typeof linksOf>;
+type Weighed = ReturnType<typeof getStoreLinks>;
 const byWeight = (a: Weighed, b: Weighed): number =>
   b.to.length - a.to.length || Number(a.blamedAt > b.blamedAt) - Number(a.blamedAt < b.blamedAt);
 
 /** The store that most others find slow, when at least two do: in its trouble they look slow to it, too. */
 export function findMostBlamedStore(picture: TikvState): Target | null {
   const blamed = picture.vitals.stores.map(({ name }) => {
-    const trouble = networkTroubleOf(picture, name);
+    const trouble = getNetworkProblems(picture, name);
     return { name, count: trouble.known && trouble.value.isSlow ? trouble.value.about.length : 0 };
   });
   const most = blamed.reduce((a, b) => (b.count > a.count ? b : a), { name: '', count: 0 });
@@ -115,7 +115,7 @@ export interface LeaderLoss {
   readonly isLoss: boolean;
 }
 
-export function leaderLossOf(picture: TikvState, name: Target): Reading<LeaderLoss> | null {
+export function getLeaderLoss(picture: TikvState, name: Target): Reading<LeaderLoss> | null {
   const store = storeNamed(picture, name);
   if (!store?.pd.known || store.pd.value === null) return null;
   const now = store.pd.value.leaders;
@@ -129,10 +129,10 @@ export function leaderLossOf(picture: TikvState, name: Target): Reading<LeaderLo
 /** Lost its leaders although PD hears of it and its process runs. A restart in that time explains the loss. */
 export function isDrained(picture: TikvState, name: Target): boolean {
   const store = storeNamed(picture, name);
-  const loss = leaderLossOf(picture, name);
+  const loss = getLeaderLoss(picture, name);
   if (!store?.witness.known || store.witness.value.state !== 'running' || !loss?.known) return false;
-  if (ageIn(picture, store.witness.value.startedAt) <= timesOf(picture).regionHeartbeatMs) return false;
-  return loss.value.isLoss && isFreshlyUp(picture, pdOpinionOf(picture, store));
+  if (ageIn(picture, store.witness.value.startedAt) <= getTimings(picture).regionHeartbeatMs) return false;
+  return loss.value.isLoss && isFreshlyUp(picture, getPdStoreView(picture, store));
 }
 
 /** How long the status port has answered nothing; 0 when it answers. */
@@ -151,7 +151,7 @@ export function shutMs(picture: TikvState, name: Target): number {
  * Even its quickest answer takes much longer than it used to, and than those of most others: else it is the way from here, or all are
  * busy. A store that is far away always was.
  */
-export function slowAnswersOf({ profile, vitals: { trends } }: TikvState, name: Target): AnswerTimes | null {
+export function getSlowResponseTimes({ profile, vitals: { trends } }: TikvState, name: Target): AnswerTimes | null {
   const { storeP50Ms, slowerThanOthers } = PROFILES[profile].remark;
   const { [name]: own, ...others } = trends.answers ?? {};
   if (!own) return null;
@@ -170,7 +170,7 @@ export interface Service {
 }
 
 /** `null`: too few stores served anything lately to compare. */
-export function serviceOf({ profile, vitals: { probe } }: TikvState, name: Target): Service | null {
+export function getStoreLatency({ profile, vitals: { probe } }: TikvState, name: Target): Service | null {
   if (!probe.known) return null;
   const { [name]: p50Ms, ...others } = probe.value.byStore;
   const times = Object.values(others).sort((a, b) => a - b);

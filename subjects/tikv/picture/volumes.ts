@@ -4,7 +4,7 @@ import { ASIDE, type StrayFile, type Volume } from '../../shared/host-diagnostic
 import type { TikvState } from '../picture.js';
 
 /** What the host of a node tells; `null`: it cannot be asked. */
-export function hostStateOf(picture: TikvState, node: Target): HostState | null {
+export function getHostState(picture: TikvState, node: Target): HostState | null {
   const unit = picture.units?.find((one) => one.node === node);
   const state = unit && picture.hosts?.[unit.host];
   return state?.known ? state.value : null;
@@ -16,14 +16,14 @@ export function hostWithFullVolume(
   node: Target,
 ): { readonly name: string; readonly volume: Volume } | null {
   const name = picture.units?.find((one) => one.node === node)?.host;
-  const state = hostStateOf(picture, node);
+  const state = getHostState(picture, node);
   const volume = state && fullVolume(state);
   return name !== undefined && volume ? { name, volume } : null;
 }
 
 /** Files that filled it and are no data, and for which there is space elsewhere on the host. */
-export function straysOf(picture: TikvState, node: Target): readonly StrayFile[] {
-  const state = hostStateOf(picture, node);
+export function listStrayFiles(picture: TikvState, node: Target): readonly StrayFile[] {
+  const state = getHostState(picture, node);
   const full = state && fullVolume(state);
   if (!state || !full) return [];
   const home = state.volumes.filter(({ mount }) => mount === '/' || ASIDE.startsWith(mount)).at(-1);

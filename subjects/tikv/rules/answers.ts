@@ -6,22 +6,22 @@ import type { ProcessStatus } from '../../shared/processes/status.js';
 import { type ReportedFact, getReportedLog, getReportedStatus, getReportedStatuses } from '../../shared/processes/told.js';
 import { parseReachability } from '../picture/words.js';
 import type { Reach, TikvState } from '../picture.js';
-import { managerOf, processOf } from '../processes.js';
+import { getProcessManager, getProcessCommands } from '../processes.js';
 import { buildStatusPortQuery } from '../services.js';
 
 type TikvFacts = Facts<TikvState>;
 
 /** Returns one node's process status as reported by its host. */
 export const getHostReport = (facts: TikvFacts, node: Target): ReportedFact<ProcessStatus> =>
-  getReportedStatus(facts, managerOf(facts.picture), processOf(facts.picture, node).status);
+  getReportedStatus(facts, getProcessManager(facts.picture), getProcessCommands(facts.picture, node).status);
 
 /** Returns the process statuses of all nodes, as reported by the single host that runs them. */
 export const getSingleHostReport = (facts: TikvFacts, question: ShellCall): ReportedFact<ReadonlyMap<Target, ProcessStatus>> =>
-  getReportedStatuses(facts, managerOf(facts.picture), question);
+  getReportedStatuses(facts, getProcessManager(facts.picture), question);
 
 /** Returns the tail of a node's log. */
-export const logOf = (facts: TikvFacts, node: Target): ReportedFact<LogEnd> =>
-  getReportedLog(facts, managerOf(facts.picture), processOf(facts.picture, node).log);
+export const getNodeLog = (facts: TikvFacts, node: Target): ReportedFact<LogEnd> =>
+  getReportedLog(facts, getProcessManager(facts.picture), getProcessCommands(facts.picture, node).log);
 
 /** How the status port met the look. */
 export function getStatusPortReport(facts: TikvFacts, node: Target): ReportedFact<Reach> {
@@ -35,7 +35,7 @@ export function getStatusPortReport(facts: TikvFacts, node: Target): ReportedFac
 
 /** Does the log end without a word of farewell? Only as an aside: a log is what the process chose to write. */
 export function classifyLogEnding(facts: TikvFacts, node: Target): ReportedFact<'ends abruptly' | 'says farewell'> {
-  const { value, id } = logOf(facts, node);
+  const { value, id } = getNodeLog(facts, node);
   if (!value || value.lines.length === 0) return { value: null, id: null, why: 'there is no log' };
   const bidsFarewell = value.lines.some((line) =>
     /\b(SIGTERM|SIGINT|shutting down|stopped gracefully|exiting)\b/i.test(line),
@@ -44,7 +44,7 @@ export function classifyLogEnding(facts: TikvFacts, node: Target): ReportedFact<
 }
 
 /** The id of an answered look, to be cited beside the picture that says the same. */
-export function citationOf(facts: TikvFacts, call: Call): EvidenceId | null {
+export function getEvidenceId(facts: TikvFacts, call: Call): EvidenceId | null {
   const answer = facts.answer(call);
   return answer && answer.evidence.exit === 200 ? answer.evidence.id : null;
 }

@@ -4,17 +4,17 @@ import { describeCrashLoop } from '../../shared/processes/relapse.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';
 import type { ReportedFact } from '../../shared/processes/told.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
-import { settingsOf, describeChangedSetting } from '../picture/settings.js';
+import { listChangedSettings, describeChangedSetting } from '../picture/settings.js';
 import type { TikvState } from '../picture.js';
-import { processOf } from '../processes.js';
-import { logOf, getHostReport } from './answers.js';
+import { getProcessCommands } from '../processes.js';
+import { getNodeLog, getHostReport } from './answers.js';
 import { putBack } from './cures.js';
 
 type TikvFacts = Facts<TikvState>;
 
 /** The last line of its log that is an error, with what it says. */
 export function findLastLogError(facts: TikvFacts, node: Target): ReportedFact<string> {
-  const log = logOf(facts, node);
+  const log = getNodeLog(facts, node);
   if (!log.value) return { ...log, value: null };
   const line = log.value.lines.findLast((text) => /\[(FATAL|ERROR)\]/.test(text));
   const said = line === undefined ? undefined : (MESSAGE.exec(line)?.[1] ?? line);
@@ -30,8 +30,8 @@ const MAX_MESSAGE_CHARS = 200;
 
 /** Started again it would only die again: a person has to change what ends it. */
 export function crashLoop(node: Target, picture: TikvState): CandidateCause<TikvState> {
-  const { status, log } = processOf(picture, node);
-  const settings = settingsOf(picture, node);
+  const { status, log } = getProcessCommands(picture, node);
+  const settings = listChangedSettings(picture, node);
   return {
     cause: { class: 'crash-loop', target: node },
     claim: `the process of ${node} ends by itself soon after each start`,
@@ -45,12 +45,12 @@ function assessLoop(facts: TikvFacts, node: Target): Assessment {
   const host = getHostReport(facts, node);
   if (!host.value) return open(0.2, host.why);
   const words = `the host shows ${node} ${describeProcessStatus(host.value)}`;
-  const starts = host.value.starts ?? 1 + (logOf(facts, node).value?.restarts ?? 0);
+  const starts = host.value.starts ?? 1 + (getNodeLog(facts, node).value?.restarts ?? 0);
   const crash = describeCrashLoop(host.value, starts);
   if (crash === null) return refuted(`${words}, started ${formatOccurrences(starts)}`, { against: [host.id] });
   const log = findLastLogError(facts, node);
   const said = log.value === null ? log.why : `its log: ${log.value}`;
-  const changed = settingsOf(facts.picture, node).map((setting) => `; since lately ${describeChangedSetting(setting)}`);
+  const changed = listChangedSettings(facts.picture, node).map((setting) => `; since lately ${describeChangedSetting(setting)}`);
   return supported(0.95, `${words}, ${crash}; ${said}${changed.join('')}`, { for: [host.id, log.id] });
 }
 

@@ -10,7 +10,7 @@ import { type ProcessStatus, describeProcessStatus } from '../../shared/processe
 type Json = Readonly<Record<string, unknown>>;
 
 /** `Subject.describeAnswer` for the looks that the rules ask for; anything else speaks for itself. */
-export const describeAnswerOf =
+export const createResponseDescriber =
   (manager: ProcessManager) =>
   (call: Call, body: string): string | null => {
     if (call.kind === 'http') return call.method === 'GET' ? describeHttp(call.api, call.path, body) : null;

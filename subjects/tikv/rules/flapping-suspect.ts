@@ -11,21 +11,21 @@ import {
 import { buildHostStateQuery, buildLinkResetsQuery } from '../../shared/host-diagnostics/state.js';
 import type { Service } from '../../shared/processes/manager.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
-import { timesOf } from '../picture/look-up.js';
+import { getTimings } from '../picture/look-up.js';
 import { deafMs } from '../picture/trends.js';
-import { hostStateOf } from '../picture/volumes.js';
+import { getHostState } from '../picture/volumes.js';
 import type { TikvState } from '../picture.js';
 import { PROGRAMS } from '../processes.js';
 
 /** The link that goes on flapping at the host of this node; `undefined`: none does, or nobody can tell. */
-export const flappingLinkOf = (picture: TikvState, node: Target): UnsteadyLink | undefined =>
-  hostStateOf(picture, node)?.links.find(isFlapping);
+export const findFlappingLink = (picture: TikvState, node: Target): UnsteadyLink | undefined =>
+  getHostState(picture, node)?.links.find(isFlapping);
 
 /** The host of a node loses its network again and again. What takes the interface down there is looked for only then. */
 export function linkFlapping({ node, host, sudo }: Service, picture: TikvState): CandidateCause<TikvState> {
   const look = buildHostStateQuery({ host, sudo }, PROGRAMS);
   const origin = buildLinkResetsQuery(host);
-  const isFound = flappingLinkOf(picture, node) !== undefined;
+  const isFound = findFlappingLink(picture, node) !== undefined;
   return {
     cause: { class: 'link-flapping', target: node },
     claim: `the host of ${node} loses its link again and again`,
@@ -34,7 +34,7 @@ export function linkFlapping({ node, host, sudo }: Service, picture: TikvState):
       const seen = facts.answer(look);
       if (!seen) return open(0.3, 'its host was not queried yet');
       const ids = [seen.evidence.id, facts.pictureId];
-      const flapping = flappingLinkOf(facts.picture, node);
+      const flapping = findFlappingLink(facts.picture, node);
       if (!flapping) return assessSteady(facts, node, ids);
       const owner = facts.answer(origin);
       const [reset] = owner ? resetsIn(owner.body) : [];
@@ -55,26 +55,26 @@ const PATIENCE = 2;
 const HOLDS = 5;
 
 /** A link of that host that was lost so lately that it may go again; `undefined`: none was, or nobody can tell. */
-const unsteadyLinkOf = (picture: TikvState, node: Target): UnsteadyLink | undefined =>
-  hostStateOf(picture, node)?.links.find((link) => link.steadyS * 1_000 < steadyAfterMs(picture, link));
+const findUnstableLink = (picture: TikvState, node: Target): UnsteadyLink | undefined =>
+  getHostState(picture, node)?.links.find((link) => link.steadyS * 1_000 < steadyAfterMs(picture, link));
 
 /** Its link went lately, or may have gone just now: the host does not answer since a moment ago. */
 export const mayFlap = (picture: TikvState, node: Target): boolean =>
-  hostStateOf(picture, node) === null
-    ? deafMs(picture, node) < PATIENCE * timesOf(picture).disconnectedMs
-    : unsteadyLinkOf(picture, node) !== undefined;
+  getHostState(picture, node) === null
+    ? deafMs(picture, node) < PATIENCE * getTimings(picture).disconnectedMs
+    : findUnstableLink(picture, node) !== undefined;
 
 const steadyAfterMs = (picture: TikvState, link: UnsteadyLink): number =>
-  Math.max(HOLDS * timesOf(picture).disconnectedMs, holdsAfterS(link) * 1_000);
+  Math.max(HOLDS * getTimings(picture).disconnectedMs, holdsAfterS(link) * 1_000);
 
 function assessSteady({ picture }: Facts<TikvState>, node: Target, ids: Assessment['for']): Assessment {
-  const links = hostStateOf(picture, node)?.links;
-  const { disconnectedMs } = timesOf(picture);
+  const links = getHostState(picture, node)?.links;
+  const { disconnectedMs } = getTimings(picture);
   if (!links)
     return mayFlap(picture, node)
       ? mayReturn(`the host of ${node} does not answer now`, HOLDS * disconnectedMs)
       : undecided(`the host of ${node} does not answer`, `\`ip -s link\` on ${node}`);
-  const lost = unsteadyLinkOf(picture, node);
+  const lost = findUnstableLink(picture, node);
   return lost
     ? mayReturn(`${describeUnstableLink(node, lost)}: it may do so again`, steadyAfterMs(picture, lost), ids)
     : refuted(`the host of ${node} keeps its link`, { against: ids });

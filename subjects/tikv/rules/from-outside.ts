@@ -2,7 +2,7 @@ import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { DiagnosisRule, CandidateCause } from '../../../src/subject/protocol.js';
 import { refuted } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
-import { reachOf } from '../picture/look-up.js';
+import { getReachability } from '../picture/look-up.js';
 import type { TikvState } from '../picture.js';
 import { getStatusPortReport } from './answers.js';
 
@@ -31,7 +31,7 @@ const withoutHost = (suspect: CandidateCause<TikvState>): CandidateCause<TikvSta
     const { class: name, target } = suspect.cause;
     const port = getStatusPortReport(facts, target);
     // A port that was never open to us may be bound to loopback: that it refuses us then says nothing.
-    const isOpenToUs = reachOf(facts.picture, target).known;
+    const isOpenToUs = getReachability(facts.picture, target).known;
     if (port.value?.kind === 'refused' && isOpenToUs && LISTENS.some((one) => one === name))
       return refuted(`${target} refuses connections, so no process of it listens`, { against: [port.id] });
     return {

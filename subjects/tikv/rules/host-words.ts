@@ -2,8 +2,8 @@ import type { Target } from '../../../src/domain/ids.js';
 import type { Assessment, Facts, CandidateCause } from '../../../src/subject/protocol.js';
 import { refuted, supported, tooEarly } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
-import { witnessOf } from '../picture/look-up.js';
-import { cutsOf, type Waiting, waitingOf, describeCpuPressure, wayOf, describeNetworkQuality } from '../picture/round-trips.js';
+import { getProcessStatus } from '../picture/look-up.js';
+import { listBrokenLinks, type Waiting, getCpuPressure, describeCpuPressure, getNetworkQuality, describeNetworkQuality } from '../picture/round-trips.js';
 import type { TikvState } from '../picture.js';
 
 type TikvFacts = Facts<TikvState>;
@@ -39,7 +39,7 @@ interface Question {
 
 function assessByHosts({ facts, store, suspect }: Question): Assessment {
   const fromOutside = suspect.assess(facts);
-  const witness = witnessOf(facts.picture, store);
+  const witness = getProcessStatus(facts.picture, store);
   if (!witness.known || witness.value.state !== 'running') return fromOutside;
   const found = foundByHosts(facts.picture, store);
   if (found?.cause === suspect.cause.class) return supported(0.9, found.because, { for: [facts.pictureId] });
@@ -56,15 +56,15 @@ interface Found {
 }
 
 function foundByHosts(picture: TikvState, store: Target): Found | null {
-  const waiting = waitingOf(picture, store);
+  const waiting = getCpuPressure(picture, store);
   if (waiting?.isStarved) return { cause: 'cpu-starved', because: describeCpuPressure(store, waiting) };
-  const cuts = cutsOf(picture, store);
+  const cuts = listBrokenLinks(picture, store);
   if (cuts.length > 0)
     return {
       cause: cuts.length === 1 ? 'peer-link-loss' : 'link-loss',
       because: cuts.map(({ words }) => words).join('; '),
     };
-  const way = wayOf(picture, store);
+  const way = getNetworkQuality(picture, store);
   if (way?.isSlow || way?.isLossy) return { cause: 'link-slow', because: describeNetworkQuality(store, way) };
   return way && waitsAlone(waiting) && waiting.percent >= STARVED_ALONE
     ? { cause: 'cpu-starved', because: describeCpuPressure(store, waiting) }
@@ -79,7 +79,7 @@ const waitsAlone = (waiting: Waiting | null): waiting is Waiting =>
 
 /** The kernel tells a mean of ten seconds, which is still low when a ticket is young. To its peers such a store looks like a slow link. */
 function whileRising({ facts, store, suspect }: Question, fromOutside: Assessment): Assessment | null {
-  const [way, waiting] = [wayOf(facts.picture, store), waitingOf(facts.picture, store)];
+  const [way, waiting] = [getNetworkQuality(facts.picture, store), getCpuPressure(facts.picture, store)];
   if (!way || !waitsAlone(waiting)) return null;
   if (suspect.cause.class === 'link-slow') return refuted(describeNetworkQuality(store, way), { against: [facts.pictureId] });
   if (suspect.cause.class !== 'cpu-starved' || fromOutside.status === 'supported') return null;
@@ -92,7 +92,7 @@ function whileRising({ facts, store, suspect }: Question, fromOutside: Assessmen
 /** What was only possible is not, by the measure that would have shown it. */
 function whyNot(picture: TikvState, store: Target, { status }: Assessment, cause: string): string | null {
   if (status !== 'open') return null;
-  const [way, waiting] = [wayOf(picture, store), waitingOf(picture, store)];
+  const [way, waiting] = [getNetworkQuality(picture, store), getCpuPressure(picture, store)];
   if (cause === 'link-slow' && way) return describeNetworkQuality(store, way);
   return cause === 'cpu-starved' && waiting ? describeCpuPressure(store, waiting) : null;
 }

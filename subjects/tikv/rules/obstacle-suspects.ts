@@ -3,7 +3,7 @@ import type { Target } from '../../../src/domain/ids.js';
 import type { RepairPlan, CandidateCause } from '../../../src/subject/protocol.js';
 import { buildHostStateQuery, buildNftQuery, buildFirewallJobsQuery } from '../../shared/host-diagnostics/state.js';
 import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
-import { targetOf } from '../actions/obstacles.js';
+import { buildHostFaultTarget } from '../actions/obstacles.js';
 import type { CauseName } from '../causes.js';
 import { doesAnswer, storeNamed } from '../picture/look-up.js';
 import {
@@ -14,10 +14,10 @@ import {
   type ObstacleKind,
   whereObstructed,
 } from '../picture/obstacles.js';
-import { hostStateOf } from '../picture/volumes.js';
+import { getHostState } from '../picture/volumes.js';
 import type { TikvState } from '../picture.js';
 import { PROGRAMS } from '../processes.js';
-import { flappingLinkOf, linkFlapping, mayFlap } from './flapping-suspect.js';
+import { findFlappingLink, linkFlapping, mayFlap } from './flapping-suspect.js';
 
 type TikvCandidate = CandidateCause<TikvState>;
 
@@ -58,7 +58,7 @@ const unless = (
   assess(facts) {
     const assessed = suspect.assess(facts);
     const isObstructed = OBSTACLE_KINDS.some((kind) => listObstaclesAgainst(facts.picture, store, kind).length > 0);
-    const found = isObstructed || flappingLinkOf(facts.picture, node);
+    const found = isObstructed || findFlappingLink(facts.picture, node);
     if (assessed.status === 'refuted') return assessed;
     const isFlappingToo = LIKE_FLAPPING.some((name) => name === suspect.cause.class);
     if (!found && isFlappingToo && mayFlap(facts.picture, node))
@@ -144,7 +144,7 @@ function listForRepair(
 /** Only connections between members are measured. A firewall may still be why Medic itself cannot reach a running store. */
 function describeOutsideDoubt(picture: TikvState, name: Target, kind: ObstacleKind): string | null {
   const store = storeNamed(picture, name);
-  if (kind !== 'packet-filter' || !store || !hostStateOf(picture, name)?.traffic?.mayBlockOutsiders) return null;
+  if (kind !== 'packet-filter' || !store || !getHostState(picture, name)?.traffic?.mayBlockOutsiders) return null;
   if (store.witness.known && store.witness.value.state !== 'running') return null;
   const isStatusShut = store.reach.known && !doesAnswer(store.reach.value);
   const isClientShut = store.clientPort.known && store.clientPort.value.kind !== 'open';
@@ -175,6 +175,6 @@ function planRemoval(kind: ObstacleKind, found: readonly Obstacle[]): RepairPlan
     wouldHaveRefuted: `traffic between members that is unharmed, or no ${what} on ${nodes} that applies to it`,
     effect: `traffic between ${nodes} and the other nodes flows again`,
     risk: `${opening}the ${what} may be deliberate, and can be restored as it was`,
-    steps: found.map((one) => ({ kind: 'action', action, target: targetOf(one) })),
+    steps: found.map((one) => ({ kind: 'action', action, target: buildHostFaultTarget(one) })),
   };
 }

@@ -2,11 +2,11 @@ import type { Assessment, RepairPlan, Facts, CandidateCause } from '../../../src
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import { IMPORT_PAUSE_NOTE, isImportLike } from '../picture/maintenance.js';
 import { brakesIn, describeSchedulingBlocker, forgottenSchedulers } from '../picture/orders.js';
-import { isFreshlyUp, pdOpinionOf } from '../picture/pd-opinion.js';
-import { leaderLossOf } from '../picture/trends.js';
+import { isFreshlyUp, getPdStoreView } from '../picture/pd-opinion.js';
+import { getLeaderLoss } from '../picture/trends.js';
 import type { TikvState } from '../picture.js';
 import { buildScheduleConfigQuery, buildPausedSchedulersQuery, buildSchedulersQuery } from '../services.js';
-import { citationOf } from './answers.js';
+import { getEvidenceId } from './answers.js';
 import { brakeSteps, removals } from './order-cures.js';
 
 type TikvFacts = Facts<TikvState>;
@@ -63,7 +63,7 @@ function buildUnblockRepair(picture: TikvState): RepairPlan | null {
 
 function assessForeign(facts: TikvFacts): Assessment {
   const foreign = forgottenSchedulers(facts.picture);
-  const ids = [facts.pictureId, citationOf(facts, buildSchedulersQuery())];
+  const ids = [facts.pictureId, getEvidenceId(facts, buildSchedulersQuery())];
   if (foreign === null) return untold(facts, 'PD did not tell its schedulers', "PD's `GET /pd/api/v1/schedulers`");
   if (foreign.length === 0) return refuted('PD has only its own schedulers', { against: ids });
   const words = `PD has ${foreign.join(', ')}, which somebody added`;
@@ -72,7 +72,7 @@ function assessForeign(facts: TikvFacts): Assessment {
 
 function assessStopped(facts: TikvFacts): Assessment {
   const brakes = brakesIn(facts.picture);
-  const ids = [facts.pictureId, citationOf(facts, buildPausedSchedulersQuery()), citationOf(facts, buildScheduleConfigQuery())];
+  const ids = [facts.pictureId, getEvidenceId(facts, buildPausedSchedulersQuery()), getEvidenceId(facts, buildScheduleConfigQuery())];
   if (brakes === null)
     return untold(
       facts,
@@ -94,7 +94,7 @@ const BESIDES = 0.6;
 function waitsForStores({ picture }: TikvFacts, words: string): Assessment | null {
   const missing = picture.vitals.stores.filter((store) => {
     const isOver = store.witness.known && store.witness.value.state !== 'running';
-    return isOver || !isFreshlyUp(picture, pdOpinionOf(picture, store));
+    return isOver || !isFreshlyUp(picture, getPdStoreView(picture, store));
   });
   if (missing.length === 0) return null;
   return tooEarly(0.5, `${words}; first ${missing.map(({ name }) => name).join(', ')} must be well`);
@@ -103,7 +103,7 @@ function waitsForStores({ picture }: TikvFacts, words: string): Assessment | nul
 /** Without PD's word an order is suspected only where leaders went away. */
 function untold(facts: TikvFacts, because: string, decidedBy: string): Assessment {
   const moved = facts.picture.vitals.stores.filter(({ name }) => {
-    const loss = leaderLossOf(facts.picture, name);
+    const loss = getLeaderLoss(facts.picture, name);
     return loss?.known && loss.value.isLoss;
   });
   if (moved.length === 0) return open(0.1, `${because}, and no leaders moved lately`);

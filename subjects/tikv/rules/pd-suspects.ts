@@ -9,12 +9,12 @@ import {
 } from '../../shared/processes/assess.js';
 import { open, refuted, supported, tooEarly } from '../../shared/verdicts/assessment.js';
 import { describeClusterIdChange } from '../picture/cluster-id.js';
-import { doesAnswer, pdNamed, timesOf } from '../picture/look-up.js';
+import { doesAnswer, pdNamed, getTimings } from '../picture/look-up.js';
 import { youthOfLeader } from '../picture/pd-opinion.js';
 import type { TikvState } from '../picture.js';
-import { processOf } from '../processes.js';
+import { getProcessCommands } from '../processes.js';
 import { buildEtcdHealthQuery, buildPdMembersQuery } from '../services.js';
-import { citationOf, getHostReport } from './answers.js';
+import { getEvidenceId, getHostReport } from './answers.js';
 import { crashLoop } from './crash-loop.js';
 import { resume, startMember } from './cures.js';
 
@@ -33,9 +33,9 @@ export function pdStale(): TikvCandidate {
 
 function assessStale(facts: TikvFacts): Assessment {
   const { leadership } = facts.picture.vitals;
-  const grounds = [facts.pictureId, citationOf(facts, buildPdMembersQuery())];
+  const grounds = [facts.pictureId, getEvidenceId(facts, buildPdMembersQuery())];
   if (!leadership.known) return open(0.2, `PD unreadable: ${leadership.reason}`);
-  const youth = youthOfLeader(facts.picture, timesOf(facts.picture).disconnectedMs);
+  const youth = youthOfLeader(facts.picture, getTimings(facts.picture).disconnectedMs);
   if (youth !== null) return tooEarly(0.5, youth, { for: grounds });
   return refuted(`${leadership.value.leader ?? 'nobody'} leads PD and no change of leader was seen lately`, {
     against: grounds,
@@ -48,7 +48,7 @@ export const pdDataLost = (): TikvCandidate => ({
   claim: 'PD has lost its data, or belongs to another cluster',
   looks: [buildPdMembersQuery()],
   assess(facts) {
-    const grounds = [facts.pictureId, citationOf(facts, buildPdMembersQuery())];
+    const grounds = [facts.pictureId, getEvidenceId(facts, buildPdMembersQuery())];
     const changed = describeClusterIdChange(facts.picture);
     if (changed === null) return open(0.2, 'PD no longer reports another cluster ID');
     return supported(0.95, `${changed}. ${RECOVERY_ADVICE}`, { for: grounds });
@@ -61,13 +61,13 @@ const RECOVERY_ADVICE =
 
 /** One member is gone while the others serve. */
 export function listMemberCandidates(member: Target, picture: TikvState): readonly TikvCandidate[] {
-  const { status } = processOf(picture, member);
+  const { status } = getProcessCommands(picture, member);
   return [
     {
       cause: { class: 'pd-member-dead', target: member },
       claim: `the process of ${member} died`,
       looks: [status, buildEtcdHealthQuery(member)],
-      assess: (facts) => assessDead(factsOf(facts, member)),
+      assess: (facts) => assessDead(getMemberFacts(facts, member)),
       cure: startMember(member),
     },
     {
@@ -75,7 +75,7 @@ export function listMemberCandidates(member: Target, picture: TikvState): readon
       claim: `the process of ${member} is there but does not run`,
       looks: [status],
       assess: (facts) =>
-        whileStarting(factsOf(facts, member), facts.picture.at) ?? assessFrozen(factsOf(facts, member)),
+        whileStarting(getMemberFacts(facts, member), facts.picture.at) ?? assessFrozen(getMemberFacts(facts, member)),
       cure: resume(member, 'an answer of its client port'),
     },
     crashLoop(member, picture),
@@ -87,8 +87,8 @@ export function memberStopped(member: Target, picture: TikvState): TikvCandidate
   return {
     cause: { class: 'stopped-by-request', target: member },
     claim: `somebody stopped ${member} on purpose`,
-    looks: [processOf(picture, member).status],
-    assess: (facts) => assessStopped(factsOf(facts, member)),
+    looks: [getProcessCommands(picture, member).status],
+    assess: (facts) => assessStopped(getMemberFacts(facts, member)),
     ending: {
       conclusion: 'expected',
       expectation: 'planned-stop',
@@ -98,7 +98,7 @@ export function memberStopped(member: Target, picture: TikvState): TikvCandidate
 }
 
 /** What its host and our own client say of a member. */
-function factsOf(facts: TikvFacts, member: Target): NodeFacts {
+function getMemberFacts(facts: TikvFacts, member: Target): NodeFacts {
   const seen = pdNamed(facts.picture, member);
   return {
     ...{ node: member, host: getHostReport(facts, member), pictureId: facts.pictureId },

@@ -6,7 +6,7 @@ import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
 import { pdNamed } from '../picture/look-up.js';
 import { membersInQuorum, describePdMember, pdMajority } from '../picture/pd-quorum.js';
 import type { TikvState } from '../picture.js';
-import { processOf } from '../processes.js';
+import { getProcessCommands } from '../processes.js';
 import { buildEtcdHealthQuery } from '../services.js';
 import { getHostReport } from './answers.js';
 import { findLastLogError } from './crash-loop.js';
@@ -31,9 +31,9 @@ export function quorumLost(picture: TikvState): TikvCandidate {
     cause: { class: 'pd-quorum-lost', target: 'pd' },
     claim: 'a majority of PD is gone',
     looks: [
-      ...members.map((name) => processOf(picture, name).status),
+      ...members.map((name) => getProcessCommands(picture, name).status),
       ...members.map((name) =>
-        witnessIn(picture, name)?.state === 'exited' ? processOf(picture, name).log : buildEtcdHealthQuery(name),
+        witnessIn(picture, name)?.state === 'exited' ? getProcessCommands(picture, name).log : buildEtcdHealthQuery(name),
       ),
     ],
     assess: (facts) => assessQuorum(facts, members),

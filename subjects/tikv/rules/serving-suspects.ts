@@ -3,20 +3,20 @@ import type { Assessment, Facts, CandidateCause } from '../../../src/subject/pro
 import { buildStrayFilesQuery } from '../../shared/host-diagnostics/state.js';
 import { formatAge } from '../../shared/verdicts/age.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
-import { freeRatioOf } from '../picture/free-space.js';
-import { doesAnswer, storeNamed, timesOf } from '../picture/look-up.js';
-import { type PdOpinion, pdOpinionOf } from '../picture/pd-opinion.js';
+import { getFreeRatio } from '../picture/free-space.js';
+import { doesAnswer, storeNamed, getTimings } from '../picture/look-up.js';
+import { type PdOpinion, getPdStoreView } from '../picture/pd-opinion.js';
 import { deletion, isHeard, isLeftBehind } from '../picture/removal.js';
-import { isDrained, leaderLossOf, shutMs } from '../picture/trends.js';
-import { hostWithFullVolume, straysOf } from '../picture/volumes.js';
+import { isDrained, getLeaderLoss, shutMs } from '../picture/trends.js';
+import { hostWithFullVolume, listStrayFiles } from '../picture/volumes.js';
 import { describeClientPort, describeReachability } from '../picture/words.js';
 import type { TikvState } from '../picture.js';
-import { processOf } from '../processes.js';
+import { getProcessCommands } from '../processes.js';
 import { PROFILES } from '../profiles.js';
 import { buildStoreQuery, buildStatusPortQuery, idInPd } from '../services.js';
-import { citationOf, getHostReport, getStatusPortReport } from './answers.js';
+import { getEvidenceId, getHostReport, getStatusPortReport } from './answers.js';
 import { moveAside, takeBack } from './cures.js';
-import { isYoung, youthOf } from './youth.js';
+import { isYoung, describeStartupGrace } from './youth.js';
 
 type TikvFacts = Facts<TikvState>;
 type TikvCandidate = CandidateCause<TikvState>;
@@ -26,7 +26,7 @@ export function grpcPaused(store: Target, picture: TikvState): TikvCandidate {
   return {
     cause: { class: 'grpc-paused', target: store },
     claim: `${store} takes no connections of clients and peers`,
-    looks: [processOf(picture, store).status, buildStatusPortQuery(store)],
+    looks: [getProcessCommands(picture, store).status, buildStatusPortQuery(store)],
     assess: (facts) => assessPaused(facts, store),
   };
 }
@@ -42,8 +42,8 @@ function assessPaused(facts: TikvFacts, store: Target): Assessment {
   const against = [host.id, port.id, facts.pictureId];
   if (!doesAnswer(port.value)) return refuted(`its status port, too: ${describeReachability(port.value)}`, { against });
   if (door.known && door.value.kind === 'open') return refuted('its client port takes connections', { against });
-  if (door.known && isYoung(facts.picture, host.value)) return tooEarly(0.3, youthOf(facts.picture, store, host.value));
-  if (door.known && shutMs(facts.picture, store) < timesOf(facts.picture).storeHeartbeatMs / 2)
+  if (door.known && isYoung(facts.picture, host.value)) return tooEarly(0.3, describeStartupGrace(facts.picture, store, host.value));
+  if (door.known && shutMs(facts.picture, store) < getTimings(facts.picture).storeHeartbeatMs / 2)
     return tooEarly(
       0.3,
       `its client port does not take connections: ${describeClientPort(door.value)}; it may just start or end`,
@@ -53,7 +53,7 @@ function assessPaused(facts: TikvFacts, store: Target): Assessment {
     return supported(door.value.kind === 'refused' ? 0.9 : 0.7, words, { for: against });
   }
   const words = `its client port was not tried (${door.reason})`;
-  if (!leaderLossOf(facts.picture, store)?.known) return open(0.2, `${words}, and its leader count is unknown`);
+  if (!getLeaderLoss(facts.picture, store)?.known) return open(0.2, `${words}, and its leader count is unknown`);
   if (!isDrained(facts.picture, store))
     return refuted(`${words}, and it lost no leaders while PD hears of it`, { against });
   return undecided(`${words}, and it lost its leaders while it runs`, `a connection to the client port of ${store}`);
@@ -68,19 +68,19 @@ export function storeOffline(store: Target, picture: TikvState): TikvCandidate {
   const pd = storeNamed(picture, store)?.pd;
   // Who is dead stays away: the removal is what gives its regions their copies back.
   const before = storeNamed(picture, store);
-  const lives = before !== null && isHeard(picture, pdOpinionOf(picture, before));
+  const lives = before !== null && isHeard(picture, getPdStoreView(picture, before));
   const isLeaving = lives && pd?.known && pd.value?.state === 'Offline';
   return {
     ...(isLeaving ? { cure: takeBack(store) } : {}),
     cause: { class: 'store-offline', target: store },
     claim: `somebody removes ${store} from the cluster`,
-    looks: [processOf(picture, store).status, look],
+    looks: [getProcessCommands(picture, store).status, look],
     assess: (facts) => {
       const found = storeNamed(facts.picture, store);
-      const opinion = found ? pdOpinionOf(facts.picture, found) : null;
+      const opinion = found ? getPdStoreView(facts.picture, found) : null;
       if (!opinion || opinion.kind === 'unknown')
         return open(0.2, opinion?.why ?? `${store} is not in the cluster state`);
-      const ids = [facts.pictureId, citationOf(facts, look)];
+      const ids = [facts.pictureId, getEvidenceId(facts, look)];
       if (opinion.kind === 'unlisted')
         return supported(0.9, `PD does not list ${store} any more: it is removed for good`, { for: ids });
       const { state, regions } = opinion.store;
@@ -107,7 +107,7 @@ const describeAbandonedStore = (
 export function diskFull(store: Target, picture: TikvState): TikvCandidate {
   const look = buildStoreQuery(idInPd(picture, store));
   const host = hostWithFullVolume(picture, store);
-  const strays = straysOf(picture, store);
+  const strays = listStrayFiles(picture, store);
   const hostLook = host && buildStrayFilesQuery(host.name, host.volume);
   return {
     cause: { class: 'disk-full', target: store },
@@ -117,12 +117,12 @@ export function diskFull(store: Target, picture: TikvState): TikvCandidate {
     assess: (facts) => {
       const pd = storeNamed(facts.picture, store)?.pd;
       const told = pd?.known ? pd.value : null;
-      const ratio = told ? freeRatioOf(told) : null;
+      const ratio = told ? getFreeRatio(told) : null;
       if (!told || ratio === null) return undecided('PD tells no free space', `\`df\` on the host of ${store}`);
       const words = `${told.available} of ${told.capacity} are left on ${store}`;
-      const ids = [facts.pictureId, citationOf(facts, look)];
+      const ids = [facts.pictureId, getEvidenceId(facts, look)];
       if (ratio >= PROFILES[facts.picture.profile].remark.freeRatio) return refuted(words, { against: ids });
-      const found = straysOf(facts.picture, store).map(
+      const found = listStrayFiles(facts.picture, store).map(
         ({ path, bytes }) => `${path} (${Math.round(bytes / 2 ** 20)} MiB)`,
       );
       const who = found.length > 0 ? `; in the last hour it took ${found.join(', ')}, which is no data` : '';

@@ -2,20 +2,20 @@ import type { Target } from '../../../src/domain/ids.js';
 import type { Assessment, Facts, CandidateCause } from '../../../src/subject/protocol.js';
 import { formatAge } from '../../shared/verdicts/age.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
-import { ageIn, doesAnswer, storeNamed, timesOf } from '../picture/look-up.js';
-import { isFreshlyUp, pdOpinionOf } from '../picture/pd-opinion.js';
+import { ageIn, doesAnswer, storeNamed, getTimings } from '../picture/look-up.js';
+import { isFreshlyUp, getPdStoreView } from '../picture/pd-opinion.js';
 import {
   deafMs,
-  leaderLossOf,
+  getLeaderLoss,
   type NetworkTrouble,
-  networkTroubleOf,
-  serviceOf,
-  slowAnswersOf,
-  slowRiseOf,
+  getNetworkProblems,
+  getStoreLatency,
+  getSlowResponseTimes,
+  getSlowScoreRise,
 } from '../picture/trends.js';
 import { describeReachability } from '../picture/words.js';
 import type { Reach, ScoreRise, TikvState } from '../picture.js';
-import { processOf } from '../processes.js';
+import { getProcessCommands } from '../processes.js';
 import { buildStoreQuery, buildStatusPortQuery } from '../services.js';
 import { getHostReport, getStatusPortReport } from './answers.js';
 
@@ -31,7 +31,7 @@ const HOST_DISK = 'on the host: the latency of the disk (`iostat -x`)';
 export function listSlowStoreCandidates(store: Target, picture: TikvState): readonly TikvCandidate[] {
   const pd = storeNamed(picture, store)?.pd;
   const id = pd?.known ? (pd.value?.id ?? null) : null;
-  const looks = [processOf(picture, store).status, buildStatusPortQuery(store), buildStoreQuery(id)];
+  const looks = [getProcessCommands(picture, store).status, buildStatusPortQuery(store), buildStoreQuery(id)];
   const suspect = (name: string, claim: string, assess: (sight: Sight) => Assessment): TikvCandidate => ({
     cause: { class: name, target: store },
     claim,
@@ -65,8 +65,8 @@ function assessRunning(facts: TikvFacts, store: Target, assess: (sight: Sight) =
     return refuted(`the host shows ${store} ${host.value.state}: nothing that runs slowly`, { against: [host.id] });
   const port = getStatusPortReport(facts, store);
   if (!port.value) return open(0.2, port.why);
-  const slow = slowRiseOf(facts.picture, store);
-  const network = networkTroubleOf(facts.picture, store);
+  const slow = getSlowScoreRise(facts.picture, store);
+  const network = getNetworkProblems(facts.picture, store);
   if (!slow.known || !network.known) return open(0.2, `scores: ${slow.known ? '' : slow.reason}`);
   const all = [host.id, port.id, facts.pictureId].filter((id) => id !== null);
   return assess({ facts, store, port: port.value, slow: slow.value, network: network.value, all });
@@ -94,7 +94,7 @@ function assessLinks(sight: Sight): Assessment {
   const { facts, slow, network, store, all } = sight;
   if (slow) return refuted(`${describeSlowScoreRise(slow)}, which no network does`, { against: all });
   if (!isHeard(facts.picture, store)) return refuted(`PD does not hear of ${store}`, { against: [facts.pictureId] });
-  const loss = leaderLossOf(facts.picture, store);
+  const loss = getLeaderLoss(facts.picture, store);
   const reporters = new Set([...network.about.map(({ reporter }) => reporter), ...network.lately]);
   if (reporters.size > 1 && network.about.length > 0) {
     if (!heardSince(sight)) return tooEarly(0.4, `no heartbeat of ${store} came since others find it slow`);
@@ -121,7 +121,7 @@ function assessPair(sight: Sight): Assessment {
     return refuted(`it is slow with ${[...network.with].join(', ')}, not with one store`, { against: all });
   const others = [...network.lately].filter((name) => name !== other);
   if (others.length > 0) return refuted(`${others.join(', ')} found it slow within the last minute`, { against: all });
-  const theirs = networkTroubleOf(facts.picture, other);
+  const theirs = getNetworkProblems(facts.picture, other);
   if (theirs.known && theirs.value.with.size > 1)
     return refuted(`${other} is slow with others, too: the trouble is there`, { against: all });
   if (isFresh(sight)) return tooEarly(0.4, 'other stores report with their next heartbeats');
@@ -136,17 +136,17 @@ function assessUnexplained({ facts, store, port, network, all }: Sight, decidedB
   if (!isDeaf && late === null) return null;
   const words = isDeaf ? `its port: ${describeReachability(port)}, yet no score of it has risen` : `${late}; no score has risen`;
   const waitedMs = deafMs(picture, store);
-  if (isDeaf && network.with.size === 0 && waitedMs <= SCORES_DUE * timesOf(picture).storeHeartbeatMs)
+  if (isDeaf && network.with.size === 0 && waitedMs <= SCORES_DUE * getTimings(picture).storeHeartbeatMs)
     return tooEarly(0.4, `${words} in ${formatAge(waitedMs)}`);
   return undecided(words, decidedBy, { for: all });
 }
 
 /** By our own client, or by its status port where nothing is written. `null`: it is not late. */
 function describeSlowness(picture: TikvState, store: Target): string | null {
-  const service = serviceOf(picture, store);
+  const service = getStoreLatency(picture, store);
   if (service?.isSlow)
     return `${store} serves in ${Math.round(service.p50Ms)} ms, the others in ${Math.round(service.othersMs)} ms`;
-  const answers = slowAnswersOf(picture, store);
+  const answers = getSlowResponseTimes(picture, store);
   return (
     answers && `${store} takes ${answers.quickestMs} ms at least to answer, and used to take ${answers.usualMs} ms`
   );
@@ -158,7 +158,7 @@ const SCORES_DUE = 3;
 /** The newest rise is so young that other reporters may follow. */
 function isFresh({ facts, network }: Sight): boolean {
   const ages = [...network.about, ...network.by].map(({ since }) => ageIn(facts.picture, since));
-  return Math.min(...ages) <= 1.5 * timesOf(facts.picture).storeHeartbeatMs;
+  return Math.min(...ages) <= 1.5 * getTimings(facts.picture).storeHeartbeatMs;
 }
 
 /** PD had a heartbeat after the first complaint that stands: it is not cut off. */
@@ -176,7 +176,7 @@ const isLate = (port: Reach): boolean => !doesAnswer(port) || (port.kind === 'an
 
 function isHeard(picture: TikvState, name: Target): boolean {
   const store = storeNamed(picture, name);
-  return store !== null && isFreshlyUp(picture, pdOpinionOf(picture, store));
+  return store !== null && isFreshlyUp(picture, getPdStoreView(picture, store));
 }
 
 const describeSlowScoreRise = ({ about, from, to }: ScoreRise): string => `slow_score of ${about} rose from ${from} to ${to}`;

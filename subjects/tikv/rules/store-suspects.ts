@@ -8,22 +8,22 @@ import { formatAge } from '../../shared/verdicts/age.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
 import { isFailing } from '../picture/clients.js';
-import { doesAnswer, storeNamed, timesOf } from '../picture/look-up.js';
-import { isFreshlyUp, type PdOpinion, pdOpinionOf } from '../picture/pd-opinion.js';
+import { doesAnswer, storeNamed, getTimings } from '../picture/look-up.js';
+import { isFreshlyUp, type PdOpinion, getPdStoreView } from '../picture/pd-opinion.js';
 import { isHeard, isLeftBehind } from '../picture/removal.js';
-import { deafMs, leaderLossOf, networkTroubleOf } from '../picture/trends.js';
+import { deafMs, getLeaderLoss, getNetworkProblems } from '../picture/trends.js';
 import { describeReachability } from '../picture/words.js';
 import type { Store, TikvState } from '../picture.js';
-import { processOf } from '../processes.js';
+import { getProcessCommands } from '../processes.js';
 import { buildStoreQuery, buildStatusPortQuery } from '../services.js';
-import { citationOf, getHostReport, classifyLogEnding, getStatusPortReport } from './answers.js';
+import { getEvidenceId, getHostReport, classifyLogEnding, getStatusPortReport } from './answers.js';
 import { crashLoop } from './crash-loop.js';
 import { resume } from './cures.js';
 import { withHostMeasurements } from './host-words.js';
 import { withObstacles } from './obstacle-suspects.js';
 import { grpcPaused, storeOffline } from './serving-suspects.js';
 import { HOST_NETWORK, listSlowStoreCandidates } from './slow-suspects.js';
-import { isYoung, youthOf } from './youth.js';
+import { isYoung, describeStartupGrace } from './youth.js';
 
 type TikvFacts = Facts<TikvState>;
 type TikvCandidate = CandidateCause<TikvState>;
@@ -52,17 +52,17 @@ export function listStoreCandidates(store: Target, picture: TikvState): readonly
 
 /** A host that is not there any more is not searched: PD alone says what is left to do. */
 function isGoneForGood(picture: TikvState, store: Store): boolean {
-  const opinion = pdOpinionOf(picture, store);
+  const opinion = getPdStoreView(picture, store);
   const isRemoved = opinion.kind === 'listed' && opinion.store.state === 'Offline' && !isHeard(picture, opinion);
   return isUnavailable(store.witness) && (isRemoved || isLeftBehind(picture, store));
 }
 
 function processDead(store: Target, picture: TikvState): TikvCandidate {
-  const { status, log } = processOf(picture, store);
+  const { status, log } = getProcessCommands(picture, store);
   return {
     cause: cause('process-dead', store),
     claim: `the process of ${store} died`,
-    looks: [status, log, buildStatusPortQuery(store), buildStoreQuery(pdIdOf(picture, store))],
+    looks: [status, log, buildStatusPortQuery(store), buildStoreQuery(getStoreId(picture, store))],
     assess: (facts) => assessDead(facts, store),
     cure: {
       title: `start the store ${store}`,
@@ -98,7 +98,7 @@ function stoppedByRequest(store: Target, picture: TikvState): TikvCandidate {
   return {
     cause: cause('stopped-by-request', store),
     claim: `somebody stopped ${store} on purpose`,
-    looks: [processOf(picture, store).status],
+    looks: [getProcessCommands(picture, store).status],
     assess: (facts) => {
       const host = getHostReport(facts, store);
       if (!host.value) return open(0.2, host.why);
@@ -118,7 +118,7 @@ function processFrozen(store: Target, picture: TikvState): TikvCandidate {
   return {
     cause: cause('process-frozen', store),
     claim: `the process of ${store} is there but does not run`,
-    looks: [processOf(picture, store).status, buildStatusPortQuery(store)],
+    looks: [getProcessCommands(picture, store).status, buildStatusPortQuery(store)],
     assess: (facts) => assessFrozen(facts, store),
     cure: resume(store, 'the status port of a process that runs'),
   };
@@ -140,13 +140,13 @@ function assessFrozen(facts: TikvFacts, store: Target): Assessment {
   if (doesAnswer(port.value)) return refuted(`${words} and ${reach}`, { against: both });
   if (host.value.state === 'paused') {
     const waitedMs = deafMs(facts.picture, store);
-    if (waitedMs < PATIENCE * timesOf(facts.picture).storeHeartbeatMs)
+    if (waitedMs < PATIENCE * getTimings(facts.picture).storeHeartbeatMs)
       return tooEarly(0.6, `${words}, silent for ${formatAge(waitedMs)}: it may go on by itself`, { for: both });
     return supported(0.95, `${words}, ${reach}`, { for: both });
   }
   if (isYoung(facts.picture, host.value))
-    return tooEarly(0.2, `${youthOf(facts.picture, store, host.value)}, ${reach}`);
-  const beat = heartbeatWithin(facts.picture, store, timesOf(facts.picture).storeHeartbeatMs);
+    return tooEarly(0.2, `${describeStartupGrace(facts.picture, store, host.value)}, ${reach}`);
+  const beat = heartbeatWithin(facts.picture, store, getTimings(facts.picture).storeHeartbeatMs);
   if (beat !== null && beat < deafMs(facts.picture, store))
     return refuted(`${words}, and it sent a heartbeat ${formatAge(beat)} ago while its port was silent: it runs`, {
       against: [host.id, facts.pictureId],
@@ -160,7 +160,7 @@ function linkLoss(store: Target, picture: TikvState): TikvCandidate {
   return {
     cause: cause('link-loss', store),
     claim: `${store} runs but is cut off`,
-    looks: [processOf(picture, store).status, buildStatusPortQuery(store), buildStoreQuery(pdIdOf(picture, store))],
+    looks: [getProcessCommands(picture, store).status, buildStatusPortQuery(store), buildStoreQuery(getStoreId(picture, store))],
     assess: (facts) => assessLink(facts, store),
   };
 }
@@ -175,8 +175,8 @@ function assessLink(facts: TikvFacts, store: Target): Assessment {
   const opinion = opinionOn(facts.picture, store);
   if (opinion.kind === 'unknown') return open(0.3, opinion.why);
   if (isFreshlyUp(facts.picture, opinion)) return assessHeard(facts, store, port);
-  if (isYoung(facts.picture, host.value)) return tooEarly(0.2, youthOf(facts.picture, store, host.value));
-  const silence = silenceOf(opinion);
+  if (isYoung(facts.picture, host.value)) return tooEarly(0.2, describeStartupGrace(facts.picture, store, host.value));
+  const silence = describeMissingHeartbeats(opinion);
   if (silence === null)
     return refuted(`PD does not wait for ${store}: it is removed or being removed`, {
       against: [facts.pictureId, getPdStoreEvidenceId(facts, store)],
@@ -192,16 +192,16 @@ function assessLink(facts: TikvFacts, store: Target): Assessment {
 /** PD hears of it. Peers that find it slow may mean a cut that PD does not know of yet, or no cut at all. */
 function assessHeard(facts: TikvFacts, store: Target, port: ReportedFact<unknown>): Assessment {
   const { picture } = facts;
-  const trouble = networkTroubleOf(picture, store);
+  const trouble = getNetworkProblems(picture, store);
   const grounds = { against: [facts.pictureId, port.id, getPdStoreEvidenceId(facts, store)] };
   const heard = `PD has fresh heartbeats of ${store}`;
   if (!trouble.known) return open(0.2, `${heard}; how its peers find it: ${trouble.reason}`);
   const others = [...trouble.value.with];
   if (others.length === 0) return refuted(`${heard} and no store finds its network slow lately`, grounds);
   if (others.length === 1) return refuted(`${heard} and only ${others[0]} and it find their network slow`, grounds);
-  const beat = heartbeatWithin(picture, store, timesOf(picture).storeHeartbeatMs);
+  const beat = heartbeatWithin(picture, store, getTimings(picture).storeHeartbeatMs);
   if (beat === null) return tooEarly(0.4, `its peers find ${store} slow and its heartbeat is due`);
-  const loss = leaderLossOf(picture, store);
+  const loss = getLeaderLoss(picture, store);
   if (loss?.known && !loss.value.isLoss && loss.value.now > 0)
     return refuted(`${heard} and it keeps its ${loss.value.now} leaders, so it is not cut off`, grounds);
   const words = `${heard}, yet its peers find it slow and it leads nothing`;
@@ -223,7 +223,7 @@ function heartbeatWithin(picture: TikvState, store: Target, withinMs: number): n
 }
 
 /** What PD says of a store that should be heard of; `null` when PD has another reason not to call it Up. */
-function silenceOf(opinion: PdOpinion): string | null {
+function describeMissingHeartbeats(opinion: PdOpinion): string | null {
   if (opinion.kind !== 'listed' || opinion.store.state === 'Offline' || opinion.store.state === 'Tombstone')
     return null;
   const { state, leaders, pendingPeers } = opinion.store;
@@ -237,14 +237,14 @@ const hostSays = (store: Target, witness: ProcessStatus): string => `the host sh
 
 function opinionOn(picture: TikvState, name: Target): PdOpinion {
   const store = storeNamed(picture, name);
-  return store ? pdOpinionOf(picture, store) : { kind: 'unknown', why: `${name} is not in the cluster state` };
+  return store ? getPdStoreView(picture, store) : { kind: 'unknown', why: `${name} is not in the cluster state` };
 }
 
-function pdIdOf(picture: TikvState, name: Target): string | null {
+function getStoreId(picture: TikvState, name: Target): string | null {
   const pd = storeNamed(picture, name)?.pd;
   return pd?.known ? (pd.value?.id ?? null) : null;
 }
 
 function getPdStoreEvidenceId(facts: TikvFacts, store: Target) {
-  return citationOf(facts, buildStoreQuery(pdIdOf(facts.picture, store)));
+  return getEvidenceId(facts, buildStoreQuery(getStoreId(facts.picture, store)));
 }

@@ -1,10 +1,10 @@
 import type { Assessment, Facts, CandidateCause } from '../../../src/subject/protocol.js';
 import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
 import { doesAnswer } from '../picture/look-up.js';
-import { pdOpinionOf } from '../picture/pd-opinion.js';
+import { getPdStoreView } from '../picture/pd-opinion.js';
 import type { TikvState } from '../picture.js';
 import { buildStoresQuery } from '../services.js';
-import { citationOf } from './answers.js';
+import { getEvidenceId } from './answers.js';
 import { pdStale } from './pd-suspects.js';
 
 type TikvFacts = Facts<TikvState>;
@@ -34,7 +34,7 @@ interface Count {
 
 function countIn(picture: TikvState): Count {
   const silent = picture.vitals.stores.flatMap((store) => {
-    const opinion = pdOpinionOf(picture, store);
+    const opinion = getPdStoreView(picture, store);
     return opinion.kind === 'listed' && ['Disconnected', 'Down'].includes(opinion.store.state)
       ? [{ store, leaders: opinion.store.leaders }]
       : [];
@@ -47,13 +47,13 @@ function countIn(picture: TikvState): Count {
 }
 
 const knowsAllStores = (picture: TikvState): boolean =>
-  picture.vitals.stores.every((store) => pdOpinionOf(picture, store).kind !== 'unknown');
+  picture.vitals.stores.every((store) => getPdStoreView(picture, store).kind !== 'unknown');
 
-const groundsOf = (facts: TikvFacts) => [facts.pictureId, citationOf(facts, buildStoresQuery())];
+const getEvidenceIds = (facts: TikvFacts) => [facts.pictureId, getEvidenceId(facts, buildStoresQuery())];
 
 function assessDeafPd(facts: TikvFacts): Assessment {
   const { silent, answering, leaders } = countIn(facts.picture);
-  const ids = groundsOf(facts);
+  const ids = getEvidenceIds(facts);
   if (silent === 0 && !knowsAllStores(facts.picture)) return open(0.2, 'the state of the stores in PD is unknown');
   if (silent === 0) return refuted('PD hears of its stores', { against: ids });
   if (answering < silent)
@@ -67,11 +67,11 @@ function assessDeafPd(facts: TikvFacts): Assessment {
 
 function assessShared(facts: TikvFacts): Assessment {
   const { silent, answering } = countIn(facts.picture);
-  if (answering > 0) return refuted(`${answering} of the stores answer our client`, { against: groundsOf(facts) });
+  if (answering > 0) return refuted(`${answering} of the stores answer our client`, { against: getEvidenceIds(facts) });
   const heard = knowsAllStores(facts.picture) ? ', and PD hears of them' : '';
   return undecided(
     silent > 0 ? `${silent} stores are silent at once` : `the stores do not answer our client${heard}`,
     'the network and the power that the stores share',
-    { for: groundsOf(facts) },
+    { for: getEvidenceIds(facts) },
   );
 }

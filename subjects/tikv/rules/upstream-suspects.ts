@@ -3,11 +3,11 @@ import { type ProcessStatus, describeProcessStatus } from '../../shared/processe
 import type { ReportedFact } from '../../shared/processes/told.js';
 import { open, refuted } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
-import { isFreshlyUp, pdOpinionOf } from '../picture/pd-opinion.js';
+import { isFreshlyUp, getPdStoreView } from '../picture/pd-opinion.js';
 import type { TikvState } from '../picture.js';
-import { managerOf } from '../processes.js';
+import { getProcessManager } from '../processes.js';
 import { buildStoresQuery } from '../services.js';
-import { citationOf, getSingleHostReport } from './answers.js';
+import { getEvidenceId, getSingleHostReport } from './answers.js';
 
 type TikvFacts = Facts<TikvState>;
 
@@ -32,7 +32,7 @@ export function listUpstreamCandidates(picture: TikvState): readonly CandidateCa
 }
 
 function buildSingleHostQuery(picture: TikvState) {
-  const [question, ...others] = managerOf(picture).everyNode();
+  const [question, ...others] = getProcessManager(picture).everyNode();
   return question && others.length === 0 ? question : null;
 }
 
@@ -43,7 +43,7 @@ function assessProcesses(facts: TikvFacts, wrong: ProcessStatus['state']): Asses
   const hit = [...hosts.value].filter(([, { state }]) => state === wrong);
   if (hit.length === 0)
     return refuted(`the host shows none of ${hosts.value.size} nodes ${wrong}`, {
-      against: [hosts.id, ...(host ? [] : [citationOf(facts, buildStoresQuery())])],
+      against: [hosts.id, ...(host ? [] : [getEvidenceId(facts, buildStoresQuery())])],
     });
   return open(0.4, hit.map(([node, status]) => `${node} ${describeProcessStatus(status)}`).join(', '), { for: [hosts.id] });
 }
@@ -59,17 +59,17 @@ function getStatusesFromState({ picture, pictureId: id }: TikvFacts): ReportedFa
 
 /** Where no host tells: a process that has just sent a heartbeat runs. */
 function byHeartbeats(facts: TikvFacts): Assessment | null {
-  const asked = citationOf(facts, buildStoresQuery());
+  const asked = getEvidenceId(facts, buildStoresQuery());
   const { picture, pictureId } = facts;
-  const isHeard = picture.vitals.stores.every((store) => isFreshlyUp(picture, pdOpinionOf(picture, store)));
+  const isHeard = picture.vitals.stores.every((store) => isFreshlyUp(picture, getPdStoreView(picture, store)));
   if (asked === null || !isHeard) return null;
   return refuted('PD has fresh heartbeats of every store, so each of them runs', { against: [asked, pictureId] });
 }
 
 function assessLinks(facts: TikvFacts): Assessment {
   const { picture, pictureId } = facts;
-  const asked = citationOf(facts, buildStoresQuery());
-  const unheard = picture.vitals.stores.filter((store) => !isFreshlyUp(picture, pdOpinionOf(picture, store)));
+  const asked = getEvidenceId(facts, buildStoresQuery());
+  const unheard = picture.vitals.stores.filter((store) => !isFreshlyUp(picture, getPdStoreView(picture, store)));
   if (asked === null) return open(0.2, 'PD was not asked for its stores yet');
   if (unheard.length === 0) return refuted('PD has fresh heartbeats of every store', { against: [asked, pictureId] });
   return open(0.4, `PD does not call ${unheard.map(({ name }) => name).join(', ')} Up`, { for: [pictureId] });

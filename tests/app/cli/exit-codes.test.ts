@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
-import { EXIT, exitCodeOf } from '../../../app/cli/exit-codes.js';
+import { EXIT, getExitCode } from '../../../app/cli/exit-codes.js';
 import { ERRORS, type ErrorCode } from '../../../src/domain/errors.js';
 
 describe('exit codes', () => {
@@ -11,7 +11,7 @@ describe('exit codes', () => {
   });
 
   it('follow from the error: 2 usage, 4 nothing answers, 5 policy or an answer that does not count, else 1', () => {
-    const withCode = (code: number) => (Object.keys(ERRORS) as ErrorCode[]).filter((e) => exitCodeOf(e) === code);
+    const withCode = (code: number) => (Object.keys(ERRORS) as ErrorCode[]).filter((e) => getExitCode(e) === code);
     expect(withCode(2)).toEqual(['MEDIC_CHAOS_UNKNOWN_FAULT', 'MEDIC_MODEL_UNKNOWN', 'MEDIC_USAGE']);
     expect(withCode(4)).toEqual([
       'MEDIC_INSTANCE_NOT_RUNNING',
@@ -26,6 +26,6 @@ describe('exit codes', () => {
     );
     const isDenied = (code: string) => code.startsWith('MEDIC_POLICY_') || uncounted.includes(code);
     expect(withCode(5)).toEqual(Object.keys(ERRORS).filter(isDenied));
-    expect(exitCodeOf('MEDIC_TICKET_UNKNOWN')).toBe(1);
+    expect(getExitCode('MEDIC_TICKET_UNKNOWN')).toBe(1);
   });
 });

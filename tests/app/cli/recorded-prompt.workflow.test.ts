@@ -12,7 +12,7 @@ import { createArchive } from '../../../src/evidence/archive.js';
 import { createFileStore } from '../../../src/evidence/file-store.js';
 import type { Subject } from '../../../src/subject/protocol.js';
 import type { HostSettings } from '../../../src/subject/settings.js';
-import { serviceOf } from '../../../subjects/shared/processes/service-of.js';
+import { buildService } from '../../../subjects/shared/processes/service-of.js';
 import { fleetTikv } from '../../../subjects/tikv/fleet.js';
 import { withHome } from '../../src/evidence/home.js';
 import { dead, type KilledRecord, killedRecord } from '../../support/killed-record.js';
@@ -21,7 +21,7 @@ import { paper } from './paper.js';
 
 const HOSTS = ['kv-1', 'kv-2'];
 const UNITS = HOSTS.map((name, index) =>
-  serviceOf({ name, transport: 'ssh' } as HostSettings, { node: `tikv-${index}`, name: 'tikv-20160' }),
+  buildService({ name, transport: 'ssh' } as HostSettings, { node: `tikv-${index}`, name: 'tikv-20160' }),
 );
 
 let record: KilledRecord;

@@ -1,14 +1,14 @@
 import { describe, expect, it } from '@jest/globals';
-import { proxyFor, securityFor, temporalOf } from '../../../app/client/temporal-env.js';
+import { proxyFor, securityFor, readTemporalEndpoint } from '../../../app/client/temporal-env.js';
 
 const CLOUD = { TEMPORAL_ADDRESS: 'medic.example.com:7233', TEMPORAL_API_KEY: 'k' };
 
 describe('a Temporal that is there already', () => {
   it('is named by the variables of its own command line; without them Medic brings its own', () => {
-    expect(temporalOf({})).toBeNull();
-    expect(temporalOf({ TEMPORAL_ADDRESS: '' })).toBeNull();
-    expect(temporalOf(CLOUD)).toEqual({ address: 'medic.example.com:7233', namespace: 'default' });
-    expect(temporalOf({ ...CLOUD, TEMPORAL_NAMESPACE: 'medic' })?.namespace).toBe('medic');
+    expect(readTemporalEndpoint({})).toBeNull();
+    expect(readTemporalEndpoint({ TEMPORAL_ADDRESS: '' })).toBeNull();
+    expect(readTemporalEndpoint(CLOUD)).toEqual({ address: 'medic.example.com:7233', namespace: 'default' });
+    expect(readTemporalEndpoint({ ...CLOUD, TEMPORAL_NAMESPACE: 'medic' })?.namespace).toBe('medic');
   });
 
   it('is talked to over TLS with a key or certificates, and only that one gets them', () => {

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { outcomeOf } from '../../../app/eval/outcome.js';
+import { deriveOutcome } from '../../../app/eval/outcome.js';
 
 const at = '2026-01-01T00:00:00.000Z';
 const seen = (type: string, invariant: string, target: string | null) => ({
@@ -37,7 +37,7 @@ it('tells the causes of all tickets, and the symptoms that each had before it ac
     ],
   };
   const tickets = [resolved('tikv/1', 'process-dead/tikv-2'), resolved('tikv/2', 'packet-filter/tikv-1')];
-  const { claim } = await outcomeOf(tickets, { book: { trail: async (id) => trails[id] }, about: { since: at } });
+  const { claim } = await deriveOutcome(tickets, { book: { trail: async (id) => trails[id] }, about: { since: at } });
   expect(claim).toEqual({
     end: 'repaired',
     cause: 'process-dead/tikv-2',

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { contentFiles } from '../../../app/config/content.js';
 import { loadMedic } from '../../../app/config/medic.js';
-import { policyOf } from '../../../app/worker/subject-policy.js';
+import { loadSubjectPolicy } from '../../../app/worker/subject-policy.js';
 import { withHome } from '../../src/evidence/home.js';
 
 const { policyFile } = contentFiles();
@@ -25,14 +25,14 @@ const started = (first: string, ...later: readonly string[]) =>
     const seen = [];
     for (const now of [first, ...later]) {
       writeFileSync(configFile, now);
-      seen.push(await policyOf('prod', { policyFile, configFile, subjects: [...subjects] }).catch(({ code }) => code));
+      seen.push(await loadSubjectPolicy('prod', { policyFile, configFile, subjects: [...subjects] }).catch(({ code }) => code));
     }
     return seen;
   });
 
 describe('the policy of a subject', () => {
   it('is the file of the lab for what medic.yaml does not name', async () => {
-    const policy = await policyOf('tikv', { policyFile, configFile: null, subjects: [] });
+    const policy = await loadSubjectPolicy('tikv', { policyFile, configFile: null, subjects: [] });
     expect(policy).toMatchObject({ environment: 'lab', autonomy: 'playbooks' });
   });
 

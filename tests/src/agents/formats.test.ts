@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { loadAgents } from '../../../app/agents/agents.js';
 import { readEvents } from '../../../src/agents/events/read-event.js';
-import { routeOf } from '../../../src/domain/dispatch/route.js';
+import { routeEvent } from '../../../src/domain/dispatch/route.js';
 import { fixtureOf } from '../../support/agent-material.js';
 
 describe('a file that somebody hands in', () => {
@@ -21,7 +21,7 @@ describe('a file that somebody hands in', () => {
   ])('of %s/%s goes to %s', async (folder, name, agent) => {
     const agents = await loadAgents();
     const routes = (await fixtureOf(folder, name)).flatMap(readEvents).map((seen) => {
-      return 'event' in seen ? routeOf(seen.event, agents).agent : seen.quiet;
+      return 'event' in seen ? routeEvent(seen.event, agents).agent : seen.quiet;
     });
     expect([...new Set(routes)]).toEqual([agent]);
   });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { examineDeploy } from '../../../src/agents/deploy-verification/examine.js';
-import { yardstickOf } from '../../../src/agents/deploy-verification/yardstick.js';
+import { getDeployCriteria } from '../../../src/agents/deploy-verification/yardstick.js';
 import type { DeployRule } from '../../../src/domain/agents/deploy-rule.js';
 
 const AT = Date.parse('2026-12-24T10:00:00Z');
@@ -14,7 +14,7 @@ const RULES = [
   ruleOf('staging', { repository: 'acme/shop', environment: 'staging' }),
 ];
 const yardstick = (...texts: string[]) =>
-  yardstickOf(
+  getDeployCriteria(
     texts.map((text, at) => ({ name: `${at}`, text })),
     { rules: RULES, now: AT },
   );

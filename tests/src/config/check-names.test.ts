@@ -5,7 +5,7 @@ import { checkedConfig } from '../../../app/cli/config-file.js';
 import { contentFiles } from '../../../app/config/content.js';
 import { knownNames } from '../../../app/config/known-names.js';
 import { loadMedic } from '../../../app/config/medic.js';
-import { policyOf } from '../../../app/worker/subject-policy.js';
+import { loadSubjectPolicy } from '../../../app/worker/subject-policy.js';
 import { loadAgent } from '../../../src/config/agent.js';
 import { loadBudget } from '../../../src/config/budget.js';
 import { loadPolicy } from '../../../src/config/policy.js';
@@ -87,7 +87,7 @@ describe('a name that is a slip for a known one', () => {
   it('is refused in a policy, so nothing is ruled on by it', async () => {
     const path = write('rome.yaml', POLICY.replace('start-store', 'start_store').replace('on-call-', 'oncall-'));
     const settings = { policyFile: path, configFile: null, subjects: [] };
-    expect(await refusal(policyOf('tikv', settings))).toBe(
+    expect(await refusal(loadSubjectPolicy('tikv', settings))).toBe(
       'MEDIC_CONFIG_INVALID ' +
         'rome.yaml:5:15  `preApproved[0].action` must be the name of an action (did you mean `start-store`?), not `start_store`.\n' +
         'rome.yaml:5:35  `preApproved[0].agent` must be the name of an agent (did you mean `on-call-triage`?), not `oncall-triage`.',

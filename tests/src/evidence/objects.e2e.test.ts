@@ -8,7 +8,7 @@ import { createArchive } from '../../../src/evidence/archive.js';
 import { createFileStore } from '../../../src/evidence/file-store.js';
 import { openStore, STORE_FILE } from '../../../src/evidence/home.js';
 import type { Objects } from '../../../src/evidence/objects.js';
-import { type Bucket, bucketOf, openBucket } from '../../../src/evidence/s3.js';
+import { type Bucket, parseBucketUrl, openBucket } from '../../../src/evidence/s3.js';
 import { createSpendingJournal, type Spending } from '../../../src/evidence/spending-journal.js';
 import { refusingServer } from '../../support/http-server.js';
 import { KILLED_STORE } from '../../support/killed-store.js';
@@ -109,7 +109,7 @@ describe('a home that shares its store', () => {
 
 describe('a bucket', () => {
   it('lists more objects than it names at once', async () => {
-    const bucket = bucketOf(`s3://medic/many?endpoint=${server.endpoint}`, {});
+    const bucket = parseBucketUrl(`s3://medic/many?endpoint=${server.endpoint}`, {});
     const objects = openBucket({ ...bucket, pageSize: 2 } as Bucket, server.keys);
     const names = ['a', 'b', 'c', 'd', 'e'];
     for (const name of names) await objects.write(`list/${name}`, 'x');
@@ -118,7 +118,7 @@ describe('a bucket', () => {
 
   it('that does not answer, or refuses, says why', async () => {
     const at = (endpoint: string, env = {}) =>
-      openBucket(bucketOf(`s3://medic?endpoint=${endpoint}`, {}) as Bucket, { ...server.keys, ...env }).read('a');
+      openBucket(parseBucketUrl(`s3://medic?endpoint=${endpoint}`, {}) as Bucket, { ...server.keys, ...env }).read('a');
     const { address: nobody } = await refusingServer();
     await expect(at(`http://${nobody}`)).rejects.toMatchObject({
       code: 'MEDIC_STORE_UNREACHABLE',
@@ -136,13 +136,13 @@ describe('a bucket', () => {
 
   it('is named by an address; what that leaves out, the variables of other programs say', () => {
     const env = { AWS_REGION: 'eu-west-1', AWS_ENDPOINT_URL: 'http://10.0.1.7:8333/' };
-    expect(bucketOf('s3://medic', {})).toEqual({
+    expect(parseBucketUrl('s3://medic', {})).toEqual({
       ...{ bucket: 'medic', prefix: '', region: 'us-east-1', endpoint: 'https://s3.us-east-1.amazonaws.com' },
     });
-    expect(bucketOf('s3://medic/team/a/?region=x', env)).toEqual({
+    expect(parseBucketUrl('s3://medic/team/a/?region=x', env)).toEqual({
       ...{ bucket: 'medic', prefix: 'team/a/', region: 'x', endpoint: 'http://10.0.1.7:8333' },
     });
-    expect(['medic', 'http://medic', 's3:///x'].map((text) => bucketOf(text, env))).toEqual([null, null, null]);
+    expect(['medic', 'http://medic', 's3:///x'].map((text) => parseBucketUrl(text, env))).toEqual([null, null, null]);
     expect(() => openStore('medic')).toThrow('`medic` is neither an absolute folder nor `s3://bucket/prefix`');
   });
 });

@@ -1,18 +1,18 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { describeSlowdown, isTooSlowFor, readScheduled, slowdownOf, startSlowdownWatch } from '../../../src/host/slowdown.js';
+import { describeSlowdown, isTooSlowFor, readScheduled, computeSlowdown, startSlowdownWatch } from '../../../src/host/slowdown.js';
 
 const ms = (ran: number, waited: number) => ({ ranNs: ran * 1e6, waitedNs: waited * 1e6 });
 
 describe('how much longer everything takes', () => {
   it('is the time of this process with its waits for a processor, by the time that it ran', () => {
-    expect(slowdownOf(ms(100, 0))).toBe(1);
-    expect(slowdownOf(ms(100, 300))).toBe(4);
-    expect(slowdownOf(ms(300, 400), ms(200, 300))).toBe(2);
+    expect(computeSlowdown(ms(100, 0))).toBe(1);
+    expect(computeSlowdown(ms(100, 300))).toBe(4);
+    expect(computeSlowdown(ms(300, 400), ms(200, 300))).toBe(2);
   });
 
   it('is not told by a process that hardly ran, nor by a system that does not count', () => {
-    expect(slowdownOf(ms(5, 500))).toBe(1);
-    expect(slowdownOf(null)).toBe(1);
+    expect(computeSlowdown(ms(5, 500))).toBe(1);
+    expect(computeSlowdown(null)).toBe(1);
   });
 
   it('is counted by this system', () => {

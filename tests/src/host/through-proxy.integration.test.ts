@@ -1,7 +1,7 @@
 import { createServer, type Server } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { fetchOutside, isLoopback, noProxyOf } from '../../../src/host/through-proxy.js';
+import { fetchOutside, isLoopback, getNoProxyHosts } from '../../../src/host/through-proxy.js';
 import { type Receiver, receiver } from '../../support/receiver.js';
 
 /** Addresses that the proxy was asked for; it leads all of them to one receiver. */
@@ -46,9 +46,9 @@ describe('what is sent outside', () => {
 });
 
 it('no proxy is asked for what NO_PROXY names, nor for this machine; `*` stays alone, as it counts only so', () => {
-  expect(noProxyOf({ NO_PROXY: '.corp,10.0.0.1' })).toBe('.corp,10.0.0.1,localhost,127.0.0.1,[::1]');
-  expect(noProxyOf({})).toBe('localhost,127.0.0.1,[::1]');
-  expect(noProxyOf({ no_proxy: '*' })).toBe('*');
+  expect(getNoProxyHosts({ NO_PROXY: '.corp,10.0.0.1' })).toBe('.corp,10.0.0.1,localhost,127.0.0.1,[::1]');
+  expect(getNoProxyHosts({})).toBe('localhost,127.0.0.1,[::1]');
+  expect(getNoProxyHosts({ no_proxy: '*' })).toBe('*');
 });
 
 it('this machine is known by its names', () => {

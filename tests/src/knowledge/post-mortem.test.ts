@@ -6,7 +6,7 @@ import { extend } from '../../../src/domain/ticket/trail.js';
 import { readDocument } from '../../../src/knowledge/document.js';
 import { causeIn } from '../../../src/knowledge/incident.js';
 import { draftPostMortem } from '../../../src/knowledge/post-mortem.js';
-import { reviewOf } from '../../../src/knowledge/review.js';
+import { reviewDocument } from '../../../src/knowledge/review.js';
 import { evidence, violation } from '../../workflows/ticket-double.js';
 import { withKnowledge } from './folder-of.js';
 
@@ -75,7 +75,7 @@ describe('the draft of a post-mortem', () => {
     const document = readDocument(`${name}.md`, text);
     expect(document.facts).toMatchObject({ symptoms: ['store-reachable'], node: ['tikv-2'], outcome: ['resolved'] });
     expect(causeIn(document, ['process-dead'])).toEqual({ ...dead, isSure: true, corrected: null });
-    expect(reviewOf(document)).toEqual([{ check: name, state: 'ok', seen: 'as it was drafted' }]);
+    expect(reviewDocument(document)).toEqual([{ check: name, state: 'ok', seen: 'as it was drafted' }]);
   });
 
   it('names no cause that no evidence stands for', () => {
@@ -121,7 +121,7 @@ describe('what people make of a draft', () => {
         isSure: true,
         corrected: 'process-dead/tikv-2',
       });
-      expect(reviewOf(document!).map(({ state, seen }) => [state, seen])).toEqual([
+      expect(reviewDocument(document!).map(({ state, seen }) => [state, seen])).toEqual([
         ['fix', '"It died because the disk was full.": it says why and cites no evidence'],
       ]);
     }));

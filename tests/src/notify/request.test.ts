@@ -2,8 +2,8 @@ import { createHmac } from 'node:crypto';
 import { describe, expect, it } from '@jest/globals';
 import type { NotifyTarget } from '../../../src/config/notify.js';
 import { instant, ticketId } from '../../../src/domain/ids.js';
-import { NOTIFICATION_KINDS, type Notification, nextOf, titleOf } from '../../../src/domain/ticket/notification.js';
-import { requestOf } from '../../../src/notify/request.js';
+import { NOTIFICATION_KINDS, type Notification, getSuggestedCommand, formatNotificationTitle } from '../../../src/domain/ticket/notification.js';
+import { buildNotifyRequest } from '../../../src/notify/request.js';
 
 const NOW = Date.parse('2026-11-30T12:00:00.500Z');
 const told: Notification = {
@@ -24,7 +24,7 @@ const TARGETS = {
 } satisfies Record<string, NotifyTarget>;
 
 const request = (target: NotifyTarget, notification = told) =>
-  requestOf({ target, notification, now: NOW, secret: async () => 'https://s3cret.example.com' });
+  buildNotifyRequest({ target, notification, now: NOW, secret: async () => 'https://s3cret.example.com' });
 
 describe('a request to', () => {
   it('a webhook says who sent it: its signature covers the time and the body', async () => {
@@ -69,7 +69,7 @@ describe('a request to', () => {
 
   it('Slack says below its heading only what the heading does not', async () => {
     const text = 'tikv/7 needs a person: no rule fits\n\nwrong     tikv-0 is silent';
-    const { body } = await request(TARGETS.slack, { ...told, text, title: titleOf({ ...told, text }) });
+    const { body } = await request(TARGETS.slack, { ...told, text, title: formatNotificationTitle({ ...told, text }) });
     expect(
       JSON.parse(body)
         .blocks.slice(0, 2)
@@ -127,20 +127,20 @@ describe('a title', () => {
     ['escalated', '\n# Brief\nmore', 'tikv/7 escalated: Brief'],
     ['closed', 'resolved', 'tikv/7 closed: resolved'],
   ] as const)('of %s is one line', (kind, text, title) => {
-    expect(titleOf({ kind, ticket: told.ticket, text })).toBe(title);
+    expect(formatNotificationTitle({ kind, ticket: told.ticket, text })).toBe(title);
   });
 
   it('of the budget names no ticket, and no title has more than 200 characters', () => {
-    expect(titleOf({ kind: 'budget', ticket: null, text: 'all is spent' })).toBe('budget: all is spent');
-    expect(titleOf({ ...told, text: 'x'.repeat(500) })).toHaveLength(200);
+    expect(formatNotificationTitle({ kind: 'budget', ticket: null, text: 'all is spent' })).toBe('budget: all is spent');
+    expect(formatNotificationTitle({ ...told, text: 'x'.repeat(500) })).toHaveLength(200);
   });
 
   it('comes with the verb to type: the budget, the ticket, or the decision card where an answer is awaited', () => {
     const { ticket } = told;
     expect([
-      nextOf({ kind: 'budget', ticket: null }),
-      nextOf({ kind: 'escalated', ticket }),
-      nextOf({ kind: 'needs-you', ticket }),
+      getSuggestedCommand({ kind: 'budget', ticket: null }),
+      getSuggestedCommand({ kind: 'escalated', ticket }),
+      getSuggestedCommand({ kind: 'needs-you', ticket }),
     ]).toEqual(['./medic budget', './medic show tikv/7', './medic decide tikv/7']);
   });
 });

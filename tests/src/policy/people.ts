@@ -1,6 +1,6 @@
 import { generateKeyPairSync, type KeyObject } from 'node:crypto';
 import type { Authority, Grant, Person } from '../../../src/policy/authority.js';
-import { publicKeyOf } from '../../../src/policy/signature.js';
+import { formatPublicKey } from '../../../src/policy/signature.js';
 
 /** A person with a key of their own. */
 export interface Keyed {
@@ -10,7 +10,7 @@ export interface Keyed {
 
 export function keyed(name: string, ...roles: readonly string[]): Keyed {
   const { privateKey: key } = generateKeyPairSync('ed25519');
-  return { person: { name, key: publicKeyOf(key), roles }, key };
+  return { person: { name, key: formatPublicKey(key), roles }, key };
 }
 
 /** Roles of a team: who is on call, who may do more, and who is of another team. */

@@ -3,11 +3,11 @@ import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import type { Answer } from '../../../src/domain/approval/approval.js';
 import { proposalId } from '../../../src/domain/ids.js';
-import { isSignedBy, publicKeyOf, signed } from '../../../src/policy/signature.js';
+import { isSignedBy, formatPublicKey, signed } from '../../../src/policy/signature.js';
 
 const { privateKey } = generateKeyPairSync('ed25519');
-const key = publicKeyOf(privateKey);
-const otherKey = publicKeyOf(generateKeyPairSync('ed25519').privateKey);
+const key = formatPublicKey(privateKey);
+const otherKey = formatPublicKey(generateKeyPairSync('ed25519').privateKey);
 
 const answers: fc.Arbitrary<Answer & { steps: string[] }> = fc.record({
   proposal: fc.uuid().map(proposalId),

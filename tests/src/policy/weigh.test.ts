@@ -4,7 +4,7 @@ import type { Answer, Approval } from '../../../src/domain/approval/approval.js'
 import { canBeMet, describeRequiredApprovers } from '../../../src/domain/approval/approval.js';
 import type { Inverse } from '../../../src/domain/approval/proposal.js';
 import { instant, proposalId } from '../../../src/domain/ids.js';
-import { type Authority, type Matter, NOBODY, needOf } from '../../../src/policy/authority.js';
+import { type Authority, type Matter, NOBODY, getApprovalRequirement } from '../../../src/policy/authority.js';
 import { AUTONOMY, lowest } from '../../../src/policy/policy-file.js';
 import { signed } from '../../../src/policy/signature.js';
 import { isEnough, type RequestScales, type Scales, standing, weigh, weighRequest } from '../../../src/policy/weigh.js';
@@ -163,7 +163,7 @@ describe('approvals', () => {
 
   it('do not override what is doubtful and cannot be taken back, whoever gives them', () => {
     const both = { ruling: 'unproven', steps: [step('irreversible')] } as const;
-    expect(needOf(TEAM, matter(both))).toEqual({ people: 2, unsigned: false, who: [] });
+    expect(getApprovalRequirement(TEAM, matter(both))).toEqual({ people: 2, unsigned: false, who: [] });
     expect(standing(scales(both), [by(EVA), by(BEN)])).toEqual([]);
   });
 
@@ -196,7 +196,7 @@ describe('approvals', () => {
 describe('who has to approve', () => {
   it('is told in words, and whether it can be at all', () => {
     const told = (part: Partial<Matter>, authority = TEAM) => {
-      const need = needOf(authority, matter(part));
+      const need = getApprovalRequirement(authority, matter(part));
       return [describeRequiredApprovers(need), canBeMet(need)];
     };
     expect(told({})).toEqual(['one person of ana, eva, ben', true]);

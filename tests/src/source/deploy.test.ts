@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { instant } from '../../../src/domain/ids.js';
 import { type Deploy, noteDeploys, running } from '../../../src/source/deploy.js';
-import { brokenBefore, changeOf } from '../../../src/source/deployed.js';
+import { brokenBefore, getRevisionChange } from '../../../src/source/deployed.js';
 
 /** `A+` while all was well, `A-` while something was broken, `AB-` while two ran; ten seconds each. */
 function deploysOf(...samples: readonly string[]): readonly Deploy[] {
@@ -13,7 +13,7 @@ function deploysOf(...samples: readonly string[]): readonly Deploy[] {
 }
 const times = (sample: string, count: number): readonly string[] => Array.from({ length: count }, () => sample);
 const change = (...samples: readonly string[]) => {
-  const found = changeOf({ deploys: deploysOf(...samples), provenMs: 30_000 });
+  const found = getRevisionChange({ deploys: deploysOf(...samples), provenMs: 30_000 });
   return found && `${found.good.revision}${found.now.revision}${brokenBefore(found, 30_000) ? ' broken before' : ''}`;
 };
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { addressOf, addressText, reachedAt } from '../../../src/subject/address.js';
+import { parseAddress, addressText, reachedAt } from '../../../src/subject/address.js';
 
 describe('an address', () => {
   it.each([
@@ -13,7 +13,7 @@ describe('an address', () => {
     [':20180', '', '20180'],
     ['[::]:20180', '::', '20180'],
   ])('%s has the host "%s" and the port "%s"', (text, host, port) => {
-    expect(addressOf(text)).toEqual({ host, port });
+    expect(parseAddress(text)).toEqual({ host, port });
   });
 
   it('has brackets around IPv6 when it is written', () => {

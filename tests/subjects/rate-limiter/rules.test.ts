@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { upstreamOf } from '../../../activities/capacity.js';
+import { listUpstreamCauses } from '../../../activities/capacity.js';
 import { brokenIn } from '../../../activities/health.js';
 import type { SubjectContext } from '../../../activities/room.js';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
@@ -103,7 +103,7 @@ describe('adding a node to a rate limiter', () => {
     };
     const rules = { commandRows: RATE_LIMITER.commandRows, httpRows: [], endpoints: {}, self: NOBODY };
     const room = { subject: RATE_LIMITER } as unknown as SubjectContext;
-    expect(upstreamOf({ room, rules, facts: { picture: seen, at: AT }, steps: [step] })).toEqual(['cache-broken']);
+    expect(listUpstreamCauses({ room, rules, facts: { picture: seen, at: AT }, steps: [step] })).toEqual(['cache-broken']);
   });
 });
 

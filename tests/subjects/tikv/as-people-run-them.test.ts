@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
-import { aboutOf } from '../../../subjects/tikv/invariants/alerts.js';
+import { resolveAlertTarget } from '../../../subjects/tikv/invariants/alerts.js';
 import { HEALTH_CHECKS } from '../../../subjects/tikv/invariants.js';
 import type { PdStore, TikvState, Vitals } from '../../../subjects/tikv/picture.js';
 import { RULES } from '../../../subjects/tikv/rules.js';
@@ -176,10 +176,10 @@ describe('an alert that PD counted', () => {
   const lost = withPd(healthy(), 2, DEAD, REFUSED);
 
   it('is about the store that is lost, and not about PD', () => {
-    expect(aboutOf(alert('PD_cluster_lost_connect_tikv_nums'), lost)).toBe('tikv-2');
-    expect(aboutOf(alert('PD_cluster_lost_connect_tikv_nums'), healthy())).toBeNull();
-    expect(aboutOf(alert('PD_cluster_low_space'), lost)).toBeNull();
-    expect(aboutOf(alert('PD_etcd_write_disk_latency'), lost)).toBe('pd-1');
+    expect(resolveAlertTarget(alert('PD_cluster_lost_connect_tikv_nums'), lost)).toBe('tikv-2');
+    expect(resolveAlertTarget(alert('PD_cluster_lost_connect_tikv_nums'), healthy())).toBeNull();
+    expect(resolveAlertTarget(alert('PD_cluster_low_space'), lost)).toBeNull();
+    expect(resolveAlertTarget(alert('PD_etcd_write_disk_latency'), lost)).toBe('pd-1');
   });
 });
 

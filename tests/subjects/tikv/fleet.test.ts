@@ -6,7 +6,7 @@ import type { Facts } from '../../../src/subject/protocol.js';
 import type { Service } from '../../../subjects/shared/processes/manager.js';
 import { fleetTikv } from '../../../subjects/tikv/fleet.js';
 import type { TikvState } from '../../../subjects/tikv/picture.js';
-import { processOf } from '../../../subjects/tikv/processes.js';
+import { getProcessCommands } from '../../../subjects/tikv/processes.js';
 import { AT, healthy, withStore, witness } from './pictures.js';
 
 const PROD = fleetTikv({ name: 'prod', hosts: [], units: () => [] });
@@ -103,7 +103,7 @@ describe('a cluster whose hosts can be asked', () => {
   const KEPT = fleetTikv({ name: 'prod', hosts: ['kv-3'], units: () => [UNIT] });
   const rule = KEPT.rules.find((one) => one.matches(SICK) !== null)!;
   const picture = (): TikvState => ({ ...fromOutside(), units: [UNIT] });
-  const { status: inspect, log } = processOf(picture(), 'tikv-2');
+  const { status: inspect, log } = getProcessCommands(picture(), 'tikv-2');
 
   /** What systemd says of the unit, the end of its log, and a port that refuses. */
   const told = (shown: string, logged: string) =>

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { HEALTH_CHECKS } from '../../../subjects/tikv/invariants.js';
-import { summaryOf } from '../../../subjects/tikv/picture/summary.js';
+import { summarizeTikvState } from '../../../subjects/tikv/picture/summary.js';
 import type { ScoreRise, TikvState, Vitals } from '../../../subjects/tikv/picture.js';
 import {
   fact,
@@ -374,9 +374,9 @@ describe('signs that only watching tells', () => {
   });
 
   it('stand in the summary', () => {
-    const lines = summaryOf(watching({ rises: fact([rise({})]) }));
+    const lines = summarizeTikvState(watching({ rises: fact([rise({})]) }));
     expect(lines.at(-1)).toBe('signs: scores that rose: tikv-0 about tikv-2 1 to 99');
-    expect(summaryOf(healthy()).some((line) => line.startsWith('signs'))).toBe(false);
+    expect(summarizeTikvState(healthy()).some((line) => line.startsWith('signs'))).toBe(false);
   });
 
   it('are unknown to somebody who has just begun to watch', () => {

@@ -11,7 +11,7 @@ import { observeLabHost } from '../../../subjects/shared/processes/look-at-lab.j
 import { fleetTikv } from '../../../subjects/tikv/fleet.js';
 import { discover } from '../../../subjects/tikv/observe/discover.js';
 import { createTikvObserver } from '../../../subjects/tikv/observe/eyes.js';
-import { gentlenessOf } from '../../../subjects/tikv/observe/gently.js';
+import { computePollingBudget } from '../../../subjects/tikv/observe/gently.js';
 import { type ServiceProbe, startServiceProbe } from '../../../subjects/tikv/observe/probe.js';
 import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { PROFILES } from '../../../subjects/tikv/profiles.js';
@@ -99,7 +99,7 @@ describe('the eyes on a live lab', () => {
       askHosts: async () => () => gap(`${NOT_AVAILABLE}nobody`, { at, source: 'hosts' }),
       probe: { reading: () => gap(`${NOT_AVAILABLE}nothing is written`, { at, source: 'probe' }) },
       clock: Date.now,
-      gently: gentlenessOf(PROFILES.fast, { members: inventory.pd.length, endpoints }),
+      gently: computePollingBudget(PROFILES.fast, { members: inventory.pd.length, endpoints }),
     });
     const subject = fleetTikv({ name: 'prod', hosts: [], units: () => [] });
     const filing = subject.invariants.filter(({ use }) => use === 'files');

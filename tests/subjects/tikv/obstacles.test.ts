@@ -3,7 +3,7 @@ import { buildHostStateQuery, buildLinkResetsQuery, hostStateIn } from '../../..
 import { ACTIONS } from '../../../subjects/tikv/actions.js';
 import { notInTheWay } from '../../../subjects/tikv/causes/trend-signs.js';
 import { CAUSES } from '../../../subjects/tikv/causes.js';
-import { summaryOf } from '../../../subjects/tikv/picture/summary.js';
+import { summarizeTikvState } from '../../../subjects/tikv/picture/summary.js';
 import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { PROGRAMS } from '../../../subjects/tikv/processes.js';
 import { listStoreCandidates } from '../../../subjects/tikv/rules/store-suspects.js';
@@ -59,7 +59,7 @@ describe('a firewall rule', () => {
   });
 
   it('is listed in the cluster state, by the target that a model has to name', () => {
-    expect(summaryOf(cutOff(hostState({ rules: [CUT] }))).at(-1)).toContain(`\`${target}\` harms traffic`);
+    expect(summarizeTikvState(cutOff(hostState({ rules: [CUT] }))).at(-1)).toContain(`\`${target}\` harms traffic`);
   });
 
   it('is ruled out only when every rule was evaluated and none applies', () => {

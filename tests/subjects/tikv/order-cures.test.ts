@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { loadAgent } from '../../../src/config/agent.js';
 import { loadPolicy } from '../../../src/config/policy.js';
 import type { Step } from '../../../src/domain/approval/proposal.js';
-import { inverseOf } from '../../../src/domain/ticket/undo.js';
+import { buildRollbackStep } from '../../../src/domain/ticket/undo.js';
 import { evaluateStepPolicy, evaluatePlanPolicy, type StepPolicyInput } from '../../../src/policy/judge.js';
 import type { PolicyFile } from '../../../src/policy/policy-file.js';
 import { LABCTL } from '../../../subjects/shared/processes/labctl.js';
@@ -161,7 +161,7 @@ describe('policy on these cures', () => {
       const { step } = input;
       if (step.inverse.kind !== 'restore') return [];
       const action = ACTIONS.find(({ name }) => name === step.action)!;
-      const back = { step: inverseOf(step, step.inverse), phase: 'undoing' as const, quorum: TIKV.quorum(cured) };
+      const back = { step: buildRollbackStep(step, step.inverse), phase: 'undoing' as const, quorum: TIKV.quorum(cured) };
       const judge = (now: TikvState) =>
         evaluateStepPolicy({ ...input, ...back, precondition: action.isDone(now, step.target) }).ruling.kind;
       return [[judge(cured), judge(picture)]];

@@ -10,7 +10,7 @@ import { type EvidenceId, evidenceId, instant, ticketId } from '../../../src/dom
 import { fingerprint, type Violation } from '../../../src/domain/monitor/violation.js';
 import { advance, NOTHING_WATCHED } from '../../../src/domain/monitor/watching.js';
 import { createRulesReasoner } from '../../../src/reasoner/rules.js';
-import { storeNamed, witnessOf } from '../../../subjects/tikv/picture/look-up.js';
+import { storeNamed, getProcessStatus } from '../../../subjects/tikv/picture/look-up.js';
 import { describeReachability } from '../../../subjects/tikv/picture/words.js';
 import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { PROFILES } from '../../../subjects/tikv/profiles.js';
@@ -207,7 +207,7 @@ function hostSays(command: string, picture: TikvState): Reply {
   const node = /^labctl (?:inspect|logs) (\S+)/.exec(command)?.[1] ?? '';
   if (command === 'labctl ps --json') return { exit: 0, body: JSON.stringify(nodesIn(picture)) };
   if (command.startsWith('labctl logs')) return { exit: 0, body: '[INFO] ["tick"]\n' };
-  const witness = witnessOf(picture, node);
+  const witness = getProcessStatus(picture, node);
   return witness.known ? { exit: 0, body: JSON.stringify({ name: node, ...witness.value }) } : { exit: 1, body: '' };
 }
 

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { SOURCE_HOST } from '../../../src/policy/readers/git.js';
-import { promptOf } from '../../../src/reasoner/claude/prompt.js';
+import { buildPrompt } from '../../../src/reasoner/claude/prompt.js';
 import type { Reasoner } from '../../../src/reasoner/reasoner.js';
 import type { Subject } from '../../../src/subject/protocol.js';
 import { MESSAGES, type TicketStatus } from '../../../workflows/contract.js';
@@ -72,7 +72,7 @@ function claude({ causes, actions, promptContext }: Subject<unknown>): Reasoner 
     actions: actions.map(({ name, cures }) => ({ name, cures, capacity: false })),
     ...{ upstream: [], hosts: ['app-1', SOURCE_HOST], apis: [], programs: [], context: promptContext },
   };
-  const prompt = promptOf({ system: { name: 'system', version: 1, text: 'Think.' }, agent: AGENT, catalogue });
+  const prompt = buildPrompt({ system: { name: 'system', version: 1, text: 'Think.' }, agent: AGENT, catalogue });
   return claudeOn({ api, changes: { prompt, now: Date.now } });
 }
 

@@ -6,7 +6,7 @@ import { createPolicyActivities } from '../../../activities/judge.js';
 import { createQueryActivities } from '../../../activities/look.js';
 import { createPlaybook } from '../../../activities/playbook.js';
 import type { SubjectContext } from '../../../activities/room.js';
-import { rulesOf } from '../../../activities/room.js';
+import { getClassifierRules } from '../../../activities/room.js';
 import type { PolicyDecisionDeps } from '../../../activities/ruling.js';
 import { createSample } from '../../../activities/sample.js';
 import { createThink } from '../../../activities/think.js';
@@ -180,7 +180,7 @@ function activitiesOf(
     now: Date.now,
   };
   const refuses: Parameters<typeof createQueryActivities>[0]['refuses'] = (of, call) => {
-    const { kind, reason } = evaluateQueryPolicy(call, rulesOf(of, NO_SELF));
+    const { kind, reason } = evaluateQueryPolicy(call, getClassifierRules(of, NO_SELF));
     return kind === 'read' ? null : reason;
   };
   const doubles = activityDoubles(noCounts());

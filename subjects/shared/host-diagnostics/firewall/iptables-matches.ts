@@ -45,9 +45,9 @@ export function readIptablesMatches(words: readonly string[]): IptablesMatches {
   return { matches: allOf(matches), isRandom, target };
 }
 
-const eachOf = (list: string, match: (item: string) => Match): Match => anyOf(list.split(',').map(match));
-const sourcePorts = (list: string) => eachOf(list, (port) => matchPort('sourcePort', port));
-const destinationPorts = (list: string) => eachOf(list, (port) => matchPort('destinationPort', port));
+const matchAnyItem = (list: string, match: (item: string) => Match): Match => anyOf(list.split(',').map(match));
+const sourcePorts = (list: string) => matchAnyItem(list, (port) => matchPort('sourcePort', port));
+const destinationPorts = (list: string) => matchAnyItem(list, (port) => matchPort('destinationPort', port));
 
 const OPTIONS: Readonly<Record<string, (value: string, second: string) => Match>> = {
   '-s': (value) => matchAddress('source', value),
@@ -63,10 +63,10 @@ const OPTIONS: Readonly<Record<string, (value: string, second: string) => Match>
   'multiport --ports': (list) => anyOf([sourcePorts(list), destinationPorts(list)]),
   'iprange --src-range': (value) => matchAddress('source', value),
   'iprange --dst-range': (value) => matchAddress('destination', value),
-  'conntrack --ctstate': (list) => eachOf(list, matchState),
-  'state --state': (list) => eachOf(list, matchState),
-  'addrtype --src-type': (list) => eachOf(list, (type) => matchAddressType(type, 'out')),
-  'addrtype --dst-type': (list) => eachOf(list, (type) => matchAddressType(type, 'in')),
+  'conntrack --ctstate': (list) => matchAnyItem(list, matchState),
+  'state --state': (list) => matchAnyItem(list, matchState),
+  'addrtype --src-type': (list) => matchAnyItem(list, (type) => matchAddressType(type, 'out')),
+  'addrtype --dst-type': (list) => matchAnyItem(list, (type) => matchAddressType(type, 'in')),
   'mark --mark': (value) => matchMark(value.split('/')[0] ?? ''),
   'comment --comment': () => ALWAYS,
   'statistic --mode': () => ALWAYS,

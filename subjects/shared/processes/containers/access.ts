@@ -1,4 +1,4 @@
-import { continueArguments, engineOf } from '../containers.js';
+import { continueArguments, getEngineCommand } from '../containers.js';
 import { type Access, lineAfter, type Services } from '../manager.js';
 
 /** Returns the engine arguments that sudo has to allow. */
@@ -7,7 +7,7 @@ const getRepairs = (services: readonly string[]): readonly string[] =>
 
 export function buildEngineAccessCommand(host: Services): string {
   const { services, sudo, containers } = host;
-  const engine = engineOf({ sudo, engine: containers });
+  const engine = getEngineCommand({ sudo, engine: containers });
   const states = services.map(
     (name) =>
       `echo "container ${name} $(${engine} inspect --type container --format '{{.State.Status}}' ${name} 2>/dev/null)"`,

@@ -1,9 +1,9 @@
 import { type Access, lineAfter, type Services } from '../manager.js';
-import { managerOf } from '../systemd.js';
+import { getUserFlag } from '../systemd.js';
 
 export function buildSystemdAccessCommand(host: Services): string {
   const { services, sudo } = host;
-  const manager = managerOf(host);
+  const manager = getUserFlag(host);
   // systemd versions before 230 do not support `--value`.
   const states = services.map(
     (unit) => `echo "unit ${unit} $(systemctl${manager} show -p ActiveState -- ${unit} 2>/dev/null)"`,

@@ -6,14 +6,14 @@ import type { ProcessStatus } from '../status.js';
  * Derives the path of a process's own log file from its unit's command line. Returns `null` if the command line does
  * not reveal it.
  */
-export type LogFileOf = (started: { readonly command: string; readonly folder: string }) => string | null;
+export type LogFileResolver = (started: { readonly command: string; readonly folder: string }) => string | null;
 
 /**
  * Parses one unit's status. The output has a `ps` line for each process, followed by the `systemctl show` properties of
  * each unit, separated by blank lines. Returns a string with the reason if the status is unknown.
  */
-export function statusOfUnit(output: string, name: string, logFileOf: LogFileOf): ProcessStatus | string {
-  const blocks = output.split(/\n\n+/).map((block) => new Map([...block.matchAll(/^(\w+)=(.*)$/gm)].map(pairOf)));
+export function statusOfUnit(output: string, name: string, logFileOf: LogFileResolver): ProcessStatus | string {
+  const blocks = output.split(/\n\n+/).map((block) => new Map([...block.matchAll(/^(\w+)=(.*)$/gm)].map(toPropertyEntry)));
   const properties = blocks.find((block) => block.get('Id')?.replace(/\.service$/, '') === name);
   if (!properties) return `systemctl does not tell of ${name}`;
   const status = statusIn(properties, lettersIn(output));
@@ -21,7 +21,7 @@ export function statusOfUnit(output: string, name: string, logFileOf: LogFileOf)
   return typeof status === 'string' || logFile === null ? status : { ...status, logFile };
 }
 
-const pairOf = ([, name = '', value = '']: RegExpExecArray): [string, string] => [name, value.trim()];
+const toPropertyEntry = ([, name = '', value = '']: RegExpExecArray): [string, string] => [name, value.trim()];
 
 type Properties = ReadonlyMap<string, string>;
 
@@ -87,7 +87,7 @@ function timeIn(properties: Properties, name: string): Instant | null {
  * Finds the log file from `ExecStart`, which looks like `{ path=/bin/bash ; argv[]=/bin/bash -c
  * /tidb-deploy/tikv-20160/scripts/run_tikv.sh ; ignore_errors=no ; ... }`.
  */
-function logFileIn(properties: Properties, logFileOf: LogFileOf): string | null {
+function logFileIn(properties: Properties, logFileOf: LogFileResolver): string | null {
   const [, command] = /argv\[\]=(.*?) ; ignore_errors=/.exec(properties.get('ExecStart') ?? '') ?? [];
   if (command === undefined) return null;
   const file = logFileOf({ command, folder: properties.get('WorkingDirectory') ?? '' });

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { html } from '../../../../app/eval/scoring/html.js';
-import { pageOf } from '../../../../app/eval/scoring/page.js';
-import { scoresOf } from '../../../../app/eval/scoring/scores.js';
+import { renderEvaluationPage } from '../../../../app/eval/scoring/page.js';
+import { computeScores } from '../../../../app/eval/scoring/scores.js';
 import { judgedTrial } from '../../../support/judged-trial.js';
 
 it('shows what others wrote as text, in elements and in attributes', () => {
@@ -16,13 +16,13 @@ it('has a page for each trial, with every query of its tickets and what came of 
   const trial = { number: 3, fault: 'node_kill', arm: 'rules', seed: 7 };
   const records = [{ ...judgedTrial({ trial }), left: ['- "state": "running"'], load1: 1.5 }];
   const commands = [{ line: 'e2 lab$ labctl logs tikv-1 -> ended', output: '<script>alert(1)</script>' }];
-  const page = pageOf({
+  const page = renderEvaluationPage({
     campaign: {
       ...{ name: 'weekly', subject: 'tikv', lab: 'local', profile: 'fast', demand: 'steady', seed: 1, mostUsd: 0 },
       ...{ faults: ['node_kill'], arms: [], withoutFault: 0 },
       like: { name: 'prod', shape: { stores: 8 }, versions: { pd: ['v7.5.1'] }, settings: {} },
     },
-    ...{ conditions: 'Begun today.', planned: 2, records, scores: scoresOf(records, []) },
+    ...{ conditions: 'Begun today.', planned: 2, records, scores: computeScores(records, []) },
     stories: new Map([[3, [{ ticket: 'tikv/1', timeline: [], hypotheses: [], commands }]]]),
   });
   for (const words of [

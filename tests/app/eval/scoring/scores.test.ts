@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { type Campaign, planTrials } from '../../../../app/eval/scoring/campaign.js';
 import { compareScores } from '../../../../app/eval/scoring/compare.js';
 import type { ScoredTrial, TrialRecord } from '../../../../app/eval/scoring/record.js';
-import { scoresOf } from '../../../../app/eval/scoring/scores.js';
+import { computeScores } from '../../../../app/eval/scoring/scores.js';
 import { judgedTrial } from '../../../support/judged-trial.js';
 
 const CAMPAIGN: Campaign = {
@@ -43,7 +43,7 @@ describe('the scores of a campaign', () => {
       at: '',
       why: 'no lab',
     };
-    const { arms, voids } = scoresOf([...many('rules', 9, 1), ...many('none', 0, 10), left], ['none']);
+    const { arms, voids } = computeScores([...many('rules', 9, 1), ...many('none', 0, 10), left], ['none']);
     expect(arms[0]).toMatchObject({ arm: 'rules', wins: { wins: 9, of: 10 } });
     expect(arms[0]?.lift?.low).toBeGreaterThan(0.4);
     expect(arms[1]?.lift).toBeNull();
@@ -52,7 +52,7 @@ describe('the scores of a campaign', () => {
 
   it('say better or worse only when chance alone does not explain it', () => {
     const [bad, good, same] = [many('rules', 5, 15), many('rules', 19, 1), many('rules', 6, 14)].map((r) =>
-      scoresOf(r, []),
+      computeScores(r, []),
     );
     const says = (before = bad, after = good) => (before && after ? compareScores(before, after)[0]?.says : undefined);
     expect([says(bad, good), says(good, bad), says(bad, same)]).toEqual(['better', 'worse', 'cannot tell']);

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { identityOf, isAlive } from '../../../../app/instance/process/identity.js';
+import { getProcessIdentity, isAlive } from '../../../../app/instance/process/identity.js';
 import { lockHolder, takeLock } from '../../../../app/instance/process/lock-file.js';
 import { temporaryFolder } from './temporary.js';
 
@@ -32,7 +32,7 @@ describe('a lock file', () => {
     const file = join(temporaryFolder(), 'lock');
     writeFileSync(file, JSON.stringify({ pid: process.pid, startTime: '1', since: 'then' }));
     expect(takeLock(file).taken).toBe(true);
-    expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject(identityOf() ?? {});
+    expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject(getProcessIdentity() ?? {});
   });
 
   it('counts for nothing if it holds no holder', () => {
@@ -52,13 +52,13 @@ describe('a lock file', () => {
 
 describe('the identity of a process', () => {
   it('is alive for this process and not for one that started at another time', () => {
-    const self = identityOf();
+    const self = getProcessIdentity();
     if (!self) throw new Error('this process has no identity');
     expect(isAlive(self)).toBe(true);
     expect(isAlive({ ...self, startTime: `${self.startTime}0` })).toBe(false);
   });
 
   it('is undefined for a pid that nobody has', () => {
-    expect(identityOf(999_999_999)).toBeUndefined();
+    expect(getProcessIdentity(999_999_999)).toBeUndefined();
   });
 });

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { contentFiles } from '../../../../app/config/content.js';
 import { workflowBundlePath } from '../../../../app/replay/replay.js';
-import { readRecording, serviceOf } from '../../../../app/replay/whatif/recording.js';
+import { readRecording, getServiceType } from '../../../../app/replay/whatif/recording.js';
 import { rejudge } from '../../../../app/replay/whatif/rejudge.js';
 import { createSandboxes, type Sandboxes } from '../../../../app/replay/whatif/sandbox.js';
 import { type WhatIfOptions, whatIf } from '../../../../app/replay/whatif/what-if.js';
@@ -94,8 +94,8 @@ describe('a recorded ticket that is run on', () => {
 
   it('is of the service that it says, whatever its subject is called, and an older one of that which it was named for', () => {
     const { admission, ...input } = readRecording(record).input;
-    expect(serviceOf({ ...input, admission: { ...admission, type: 'redis' } })).toBe('redis');
-    expect(serviceOf({ ...input, admission })).toBe('tikv');
+    expect(getServiceType({ ...input, admission: { ...admission, type: 'redis' } })).toBe('redis');
+    expect(getServiceType({ ...input, admission })).toBe('tikv');
   });
 
   it('is refused a turn that it never had', async () => {

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import type { Ceilings } from '../../../../src/domain/budget/ceilings.js';
 import { EXPIRY_MS, expire, reserve, settle } from '../../../../src/domain/budget/ledger.js';
 import { EMPTY_LEDGER, type Ledger } from '../../../../src/domain/budget/ledger-state.js';
-import { microsOf } from '../../../../src/domain/budget/money.js';
+import { usdToMicros } from '../../../../src/domain/budget/money.js';
 import type { Settlement } from '../../../../src/domain/budget/reservation.js';
 import { instant, ticketId } from '../../../../src/domain/ids.js';
 
@@ -163,7 +163,7 @@ const same = (what: string, got: Sums, want: Sums) =>
   );
 const atMost = (what: string, got: Sums | undefined, usd: number) =>
   must(
-    !got || got.spent + got.reserved <= microsOf(usd),
+    !got || got.spent + got.reserved <= usdToMicros(usd),
     () => `${what}: ${got?.spent} spent and ${got?.reserved} reserved pass ${usd} USD`,
   );
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { faultOfCeilings } from '../../../../src/domain/budget/ceilings.js';
-import { amount, dollars, microsOf } from '../../../../src/domain/budget/money.js';
+import { amount, dollars, usdToMicros } from '../../../../src/domain/budget/money.js';
 import { faultOfReservation, faultOfSettlement } from '../../../../src/domain/budget/reservation.js';
 
 const RESERVATION = {
@@ -66,5 +66,5 @@ describe('an amount of money', () => {
       ...['0.00 USD', '0.0412 USD', '12.35 USD', '-0.5000'],
     ]);
   });
-  it('is exact to a millionth', () => expect(microsOf(0.1) + microsOf(0.2)).toBe(microsOf(0.3)));
+  it('is exact to a millionth', () => expect(usdToMicros(0.1) + usdToMicros(0.2)).toBe(usdToMicros(0.3)));
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import {
-  confidenceOf,
+  getConfidence,
   confirmCause,
   leading,
   MAX_HYPOTHESES,
@@ -117,7 +117,7 @@ describe('the board', () => {
             if (h.status === 'refuted') expect(h.against).not.toEqual([]);
             if (h.status === 'supported') expect(h.for).not.toEqual([]);
             expect(h.status).not.toBe('confirmed');
-            expect(confidenceOf(h)).toBeGreaterThanOrEqual(0);
+            expect(getConfidence(h)).toBeGreaterThanOrEqual(0);
           }
           for (const old of before) {
             const now = board.find((h) => h.id === old.id)!;

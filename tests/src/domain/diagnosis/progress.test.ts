@@ -4,7 +4,7 @@ import type { ProposalDraft } from '../../../../src/domain/approval/proposal.js'
 import {
   GIVE_UP_AFTER,
   MAX_NOTED,
-  meaningOf,
+  normalizeCall,
   NOTHING_NOTED,
   noteConclusion,
   noteFailedProposal,
@@ -13,7 +13,7 @@ import {
   noteWorld,
   type Progress,
   WARN_AFTER_TURNS,
-  warningOf,
+  getNoProgressWarning,
   whyStuck,
 } from '../../../../src/domain/diagnosis/progress.js';
 import type { Call } from '../../../../src/domain/diagnosis/query.js';
@@ -63,7 +63,7 @@ describe('looks', () => {
     [get('/pd/api/v1/stores?state=Up&limit=3'), get('/pd/api/v1/stores?limit=3&state=Up')],
     [get('/pd/api/v1/stores?'), get('/pd/api/v1/stores')],
   ])('%j and %j mean the same', (one, other) => {
-    expect(meaningOf(one)).toBe(meaningOf(other));
+    expect(normalizeCall(one)).toBe(normalizeCall(other));
   });
 
   it.each<[Call, Call]>([
@@ -72,7 +72,7 @@ describe('looks', () => {
     [get('/pd/api/v1/stores?state=Up'), get('/pd/api/v1/stores?state=Down')],
     [get('/a'), { ...get('/a'), node: 'pd-1' } as Call],
   ])('%j and %j do not', (one, other) => {
-    expect(meaningOf(one)).not.toBe(meaningOf(other));
+    expect(normalizeCall(one)).not.toBe(normalizeCall(other));
   });
 });
 
@@ -132,11 +132,11 @@ describe('a ticket that goes round in circles', () => {
 
   it('is told so once, with what it repeats', () => {
     const [two, three, four] = [idleFor(WARN_AFTER_TURNS - 1), idleFor(WARN_AFTER_TURNS), idleFor(WARN_AFTER_TURNS + 1)];
-    expect(warningOf(two, three)).toBe(
+    expect(getNoProgressWarning(two, three)).toBe(
       '3 turns in a row brought nothing new: the same queries with the same answers: lab$ labctl ps. Ask or propose something else, or hand over: after 6 a person takes over',
     );
-    expect(warningOf(three, four)).toBeNull();
-    expect(warningOf(idleFor(1), two)).toBeNull();
+    expect(getNoProgressWarning(three, four)).toBeNull();
+    expect(getNoProgressWarning(idleFor(1), two)).toBeNull();
   });
 
   it('goes to a person in the end', () => {

@@ -7,7 +7,7 @@ import {
   isCount,
   MAX_FIRING,
   NO_ALERTS,
-  newsOf,
+  buildAlertUpdate,
   takeAlerts,
 } from '../../../../src/domain/dispatch/alert-book.js';
 import { correlate } from '../../../../src/domain/dispatch/correlation.js';
@@ -25,7 +25,7 @@ const alert = (labels: Record<string, string>, status: Alert['status'] = 'firing
 function told(book: AlertTracker, alerts: readonly Alert[]) {
   const { reports } = sortAlerts(alerts, ONE);
   const after = reports.reduce(takeAlerts, book);
-  return newsOf({ before: book, after, reports });
+  return buildAlertUpdate({ before: book, after, reports });
 }
 
 const storm = (count: number, status?: Alert['status']): Alert[] =>

@@ -8,9 +8,9 @@ import {
   isOutdated,
   type LeaseRequest,
   openTickets,
-  outlineOf,
+  summarizeReport,
   pruneDispatcherState,
-  recurrenceOf,
+  findRecurredTicket,
   releaseLease,
   runsWithin,
 } from '../../../../src/domain/dispatch/desk.js';
@@ -96,14 +96,14 @@ describe('a report of the patrol', () => {
   });
 
   it('is outdated when it is repeated, or of a watch that another one took over from', () => {
-    const last = outlineOf(report('second', 3, 2_000));
+    const last = summarizeReport(report('second', 3, 2_000));
     expect(isOutdated(null, report('first', 1, 1_000))).toBe(false);
     expect([3, 4].map((seq) => isOutdated(last, report('second', seq, 2_000)))).toEqual([true, false]);
     expect([1_000, 3_000].map((ms) => isOutdated(last, report('other', 9, ms)))).toEqual([true, false]);
   });
 
   it('counts as ever where nobody said when its watch was given out', () => {
-    expect(isOutdated(outlineOf(report('first', 3)), report('second', 1))).toBe(false);
+    expect(isOutdated(summarizeReport(report('first', 3)), report('second', 1))).toBe(false);
   });
 });
 
@@ -125,9 +125,9 @@ describe('closing a ticket', () => {
   it('remembers a proven repair, so that a return is told as a recurrence', () => {
     const after = closeTicket(open, { ...closing, phase: 'resolved' });
     expect(after.tickets).toEqual([]);
-    expect(recurrenceOf(after, ['f'], { now: at(100), withinMs: 600_000 })).toBe('tikv/1');
-    expect(recurrenceOf(after, ['f'], { now: at(700), withinMs: 600_000 })).toBeNull();
-    expect(recurrenceOf(after, ['g'], { now: at(100), withinMs: 600_000 })).toBeNull();
+    expect(findRecurredTicket(after, ['f'], { now: at(100), withinMs: 600_000 })).toBe('tikv/1');
+    expect(findRecurredTicket(after, ['f'], { now: at(700), withinMs: 600_000 })).toBeNull();
+    expect(findRecurredTicket(after, ['g'], { now: at(100), withinMs: 600_000 })).toBeNull();
   });
 
   it.each(['no-fault', 'aborted', 'closed-by-person'])('keeps what is still active quiet after %s', (phase) => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Event } from '../../../../src/domain/dispatch/event.js';
-import { routeOf } from '../../../../src/domain/dispatch/route.js';
+import { routeEvent } from '../../../../src/domain/dispatch/route.js';
 
 const FAILED: Event = {
   from: 'github',
@@ -31,13 +31,13 @@ describe('the router', () => {
     ],
     ['a person, where no agent declares it', [{ name: 'idle' }], null, 'no agent declares github workflow_run'],
   ])('gives an event to %s', (_whom, agents, agent, because) => {
-    expect(routeOf(FAILED, agents)).toEqual({ agent, because });
+    expect(routeEvent(FAILED, agents)).toEqual({ agent, because });
   });
 
   it('does not take part of a trigger for the whole of it', () => {
     const other = { ...FAILED, fields: { conclusion: 'success' } };
-    expect(routeOf(other, [builds]).agent).toBeNull();
-    expect(routeOf({ ...FAILED, fields: {} }, [builds]).agent).toBeNull();
-    expect(routeOf({ ...FAILED, from: 'deploy' }, [all]).agent).toBeNull();
+    expect(routeEvent(other, [builds]).agent).toBeNull();
+    expect(routeEvent({ ...FAILED, fields: {} }, [builds]).agent).toBeNull();
+    expect(routeEvent({ ...FAILED, from: 'deploy' }, [all]).agent).toBeNull();
   });
 });

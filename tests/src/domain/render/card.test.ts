@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { basisHashOf, withCard } from '../../../../activities/basis-hash.js';
+import { hashApprovalFacts, withCard } from '../../../../activities/basis-hash.js';
 import { type CardView, printCard } from '../../../../app/cli/decision-card.js';
 import type { BasisFact } from '../../../../src/domain/approval/proposal.js';
 import { formatApprovalFacts, caseSections } from '../../../../src/domain/render/card.js';
@@ -31,7 +31,7 @@ describe('the words of a basis', () => {
 function hashOf({ status, board, evidence }: CardView): string {
   const { ticket: id, severity, symptom, pending } = status;
   const basis = withCard(pending, caseSections({ id, severity, symptom, proposal: pending.proposal, board, evidence }));
-  return basisHashOf(basis);
+  return hashApprovalFacts(basis);
 }
 
 function shown(view: CardView): string {
@@ -88,6 +88,6 @@ describe('the hash that an answer names', () => {
   it('is the one of 0.1 for a basis of 0.1', () => {
     const { basis } = CARD.status.pending;
     const equal = basis.filter(({ compare }) => compare === 'equal');
-    expect(basisHashOf(basis)).toBe(basisHashOf(equal));
+    expect(hashApprovalFacts(basis)).toBe(hashApprovalFacts(equal));
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Step } from '../../../../src/domain/approval/proposal.js';
 import { evidenceId, hypothesisId, proposalId } from '../../../../src/domain/ids.js';
-import { ofStep, describeStepsRun, restOf } from '../../../../src/domain/ticket/rest-of-plan.js';
+import { ofStep, describeStepsRun, getRemainingPlan } from '../../../../src/domain/ticket/rest-of-plan.js';
 import type { Pending } from '../../../../src/domain/ticket/ticket.js';
 
 const TARGETS = ['tikv-1', 'tikv-2', 'tikv-3'];
@@ -45,12 +45,12 @@ const id = proposalId('rest');
 
 describe('what is left of a plan', () => {
   it('is the plan itself, with the id that answers name, while nothing of it ran', () => {
-    expect(restOf(plan, { done: 0, id })).toBe(plan);
+    expect(getRemainingPlan(plan, { done: 0, id })).toBe(plan);
     expect(describeStepsRun(plan)).toBe('');
   });
 
   it('counts its steps from 1 again, under an id of its own, with the facts that each rested on', () => {
-    const rest = restOf(plan, { done: 1, id });
+    const rest = getRemainingPlan(plan, { done: 1, id });
     expect(rest.proposal).toMatchObject({ id: 'rest', number: 1, steps: [{ target: 'tikv-2' }, { target: 'tikv-3' }] });
     expect(rest.drafts.map(({ target }) => target)).toEqual(['tikv-2', 'tikv-3']);
     expect(rest.basis.map(({ fact, value }) => `${fact} = ${value}`)).toEqual([
@@ -61,7 +61,7 @@ describe('what is left of a plan', () => {
   });
 
   it('still tells how much of the whole ran when it stopped twice', () => {
-    const rest = restOf(restOf(plan, { done: 1, id }), { done: 1, id });
+    const rest = getRemainingPlan(getRemainingPlan(plan, { done: 1, id }), { done: 1, id });
     expect(rest.drafts).toHaveLength(1);
     expect(describeStepsRun(rest)).toBe('2 of 3 steps ran');
   });

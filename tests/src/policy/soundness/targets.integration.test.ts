@@ -7,7 +7,7 @@ import type { Target } from '../../../../src/domain/ids.js';
 import { classify } from '../../../../src/policy/classify.js';
 import { inOwnNames } from '../../../../src/policy/names.js';
 import type { QuorumState } from '../../../../src/policy/quorum-picture.js';
-import { reachOf } from '../../../../src/policy/reach.js';
+import { getBlastRadius } from '../../../../src/policy/reach.js';
 import { fleetTikv } from '../../../../subjects/tikv/fleet.js';
 import { NO_SELF } from '../../../support/no-self.js';
 import { member, NOW } from '../cluster.js';
@@ -36,7 +36,7 @@ const RULES = { commandRows, httpRows, self: NO_SELF, endpoints: { '127.0.0.1:23
 function judged(command: string) {
   const call = { kind: 'shell', host: 'kv-1', command } as const;
   const found = inOwnNames(classify(call, RULES), QUORUM);
-  return found.code === null ? reachOf(found, TARGET, QUORUM) : null;
+  return found.code === null ? getBlastRadius(found, TARGET, QUORUM) : null;
 }
 
 let dir: string;

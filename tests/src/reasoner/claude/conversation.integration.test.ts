@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { ReasonerResult } from '../../../../src/domain/diagnosis/next-step.js';
 import type { ClaudeDeps } from '../../../../src/reasoner/claude/claude.js';
-import { promptOf } from '../../../../src/reasoner/claude/prompt.js';
+import { buildPrompt } from '../../../../src/reasoner/claude/prompt.js';
 import { type AskedOfModel, type MessagesApi, says, serveMessagesApi } from '../../../support/messages-api.js';
 import { AGENT, CATALOGUE, claudeOn, digest, look, memoryStore, prompt, think } from './room.js';
 
@@ -44,7 +44,7 @@ describe('a conversation', () => {
 
   it('goes on behind the new prompt, without its thinking, when the tools changed or the old one is lost', async () => {
     const old = await turn(1, null);
-    const cellar = promptOf({
+    const cellar = buildPrompt({
       system: { name: 'system', version: 2, text: 'You think about lamps.' },
       agent: AGENT,
       catalogue: { ...CATALOGUE, hosts: ['hall', 'cellar'] },

@@ -11,7 +11,7 @@ import { evidenceId, hypothesisId, instant, ticketId } from '../../../../src/dom
 import type { EvidenceStore } from '../../../../src/evidence/store.js';
 import type { Catalogue } from '../../../../src/reasoner/claude/catalogue.js';
 import { type ClaudeDeps, createClaude } from '../../../../src/reasoner/claude/claude.js';
-import { promptOf } from '../../../../src/reasoner/claude/prompt.js';
+import { buildPrompt } from '../../../../src/reasoner/claude/prompt.js';
 import { createSettling } from '../../../../src/reasoner/claude/settling.js';
 import type { Attempt, Reasoner } from '../../../../src/reasoner/reasoner.js';
 import { firstAttempt } from '../../../support/first-attempt.js';
@@ -128,7 +128,7 @@ export const AGENT: Agent = {
 };
 
 export const prompt = (text = 'You think about lamps.') =>
-  promptOf({
+  buildPrompt({
     system: { name: 'system', version: 1, text },
     agent: AGENT,
     catalogue: CATALOGUE,

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { factOf } from '../../../../src/domain/monitor/reading.js';
+import { getValueOrNull } from '../../../../src/domain/monitor/reading.js';
 import { clientsServed } from '../../../../subjects/tikv/invariants/service.js';
 import { type ClientsWatch, watchClients } from '../../../../subjects/tikv/observe/clients.js';
 import { clientsLine } from '../../../../subjects/tikv/picture/clients.js';
@@ -31,9 +31,9 @@ describe('clients that tell how they are served', () => {
   it('name the store that does not serve as usual', async () => {
     const server = await serveHttp((_, response) => response.end(JSON.stringify(REPORT)));
     const told = watching(server.origin);
-    const clients = await until('an answer', () => factOf(told.reading(storeAt).clients) ?? undefined);
+    const clients = await until('an answer', () => getValueOrNull(told.reading(storeAt).clients) ?? undefined);
     expect(Object.keys(clients)).toEqual(['tikv-1', 'tikv-2']);
-    expect(factOf(told.reading(storeAt).probe)).toMatchObject({ regionsOk: 20, regionsFailed: 4, p99Ms: 900 });
+    expect(getValueOrNull(told.reading(storeAt).probe)).toMatchObject({ regionsOk: 20, regionsFailed: 4, p99Ms: 900 });
     const picture = healthy(told.reading(storeAt));
     expect(clientsServed.check(picture).broken).toEqual([
       { target: 'tikv-2', severity: 'high', message: 'clients of tikv-2: 60 of 250 requests fail' },

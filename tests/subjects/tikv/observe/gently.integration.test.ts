@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import { gap } from '../../../../src/domain/monitor/reading.js';
 import type { SubjectObserver } from '../../../../src/subject/protocol.js';
 import { createTikvObserver } from '../../../../subjects/tikv/observe/eyes.js';
-import { gentlenessOf, PD_REQUESTS_PER_SECOND } from '../../../../subjects/tikv/observe/gently.js';
+import { computePollingBudget, PD_REQUESTS_PER_SECOND } from '../../../../subjects/tikv/observe/gently.js';
 import { createPortMemory } from '../../../../subjects/tikv/observe/port-memory.js';
 import { storeNamed } from '../../../../subjects/tikv/picture/look-up.js';
 import type { TikvState } from '../../../../subjects/tikv/picture.js';
@@ -44,7 +44,7 @@ async function watched({ members = 3, dead = 0 }: { members?: number; dead?: num
     probe: { reading: () => gap('no probe here', { at: '', source: 'test' }) },
     clock: () => now,
     ports: createPortMemory(() => now),
-    gently: gentlenessOf(PROFILES.real, { members, endpoints: pd.members.map(({ clientUrl }) => clientUrl) }),
+    gently: computePollingBudget(PROFILES.real, { members, endpoints: pd.members.map(({ clientUrl }) => clientUrl) }),
   });
   open.push(eyes, pd);
   return {
@@ -94,12 +94,12 @@ describe('a cluster that others live from', () => {
 
   it('has its stores looked at in turns when there are hundreds of clusters, as when it has hundreds of stores', () => {
     const portsMs = (stores: number, clusters: number) =>
-      gentlenessOf(PROFILES.real, { members: 3, stores, clusters, endpoints: [] }).portsMs / sampleMs;
+      computePollingBudget(PROFILES.real, { members: 3, stores, clusters, endpoints: [] }).portsMs / sampleMs;
     expect([portsMs(3, 1), portsMs(3, 200), portsMs(3, 500), portsMs(300, 1)]).toEqual([0, 0, 2, 5]);
   });
 
   it('is asked for its orders in every second sample, whatever the profile', () => {
-    const everyMs = (name: 'real' | 'fast') => gentlenessOf(PROFILES[name], { members: 3, endpoints: [] }).everyMs;
+    const everyMs = (name: 'real' | 'fast') => computePollingBudget(PROFILES[name], { members: 3, endpoints: [] }).everyMs;
     expect([everyMs('real'), everyMs('fast')]).toEqual([7_500, 1_500]);
   });
 

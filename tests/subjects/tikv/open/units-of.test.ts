@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { HostSettings } from '../../../../src/subject/settings.js';
-import { unitsOf } from '../../../../subjects/tikv/open/units-of.js';
+import { mapNodesToUnits } from '../../../../subjects/tikv/open/units-of.js';
 
 const host = (name: string, address: string, rest: Partial<HostSettings> = {}): HostSettings => ({
   name,
@@ -22,7 +22,7 @@ const INVENTORY = {
 } as const;
 
 const found = (...hosts: HostSettings[]) =>
-  Object.fromEntries(unitsOf(INVENTORY, hosts).map(({ node, host: on, name }) => [node, `${on} ${name}`]));
+  Object.fromEntries(mapNodesToUnits(INVENTORY, hosts).map(({ node, host: on, name }) => [node, `${on} ${name}`]));
 
 describe('the units of nodes', () => {
   it('of a TiFlash have the port that TiUP names them by, which PD does not know', () => {
@@ -34,7 +34,7 @@ describe('the units of nodes', () => {
     } as const;
     const inventory = { ...INVENTORY, stores: [flash] };
     const on = host('f-1', '10.0.1.9', { services: ['pd-2379', 'tiflash-9000'] });
-    expect(unitsOf(inventory, [on])).toEqual([{ node: 'flash', host: 'f-1', name: 'tiflash-9000', sudo: false }]);
+    expect(mapNodesToUnits(inventory, [on])).toEqual([{ node: 'flash', host: 'f-1', name: 'tiflash-9000', sudo: false }]);
   });
 
   it('are known by the host and the port, as TiUP names them', () => {
@@ -59,7 +59,7 @@ describe('the units of nodes', () => {
 
   it('may be containers', () => {
     const on = host('kv-1', '10.0.1.4', { services: ['tikv-20160'], containers: 'podman', sudo: true });
-    expect(unitsOf(INVENTORY, [on])).toEqual([
+    expect(mapNodesToUnits(INVENTORY, [on])).toEqual([
       { node: '10.0.1.4:20160', host: 'kv-1', name: 'tikv-20160', sudo: true, engine: 'podman' },
     ]);
   });

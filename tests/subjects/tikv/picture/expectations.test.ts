@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { expectationsOf } from '../../../../subjects/tikv/picture/expectations.js';
+import { listExpectations } from '../../../../subjects/tikv/picture/expectations.js';
 import type { TikvState } from '../../../../subjects/tikv/picture.js';
 import {
   died,
@@ -16,7 +16,7 @@ import {
   withStore,
 } from '../pictures.js';
 
-const kinds = (picture: TikvState) => expectationsOf(picture).map(({ kind, target }) => `${kind} ${target ?? '-'}`);
+const kinds = (picture: TikvState) => listExpectations(picture).map(({ kind, target }) => `${kind} ${target ?? '-'}`);
 const withCounts = (counts: readonly { leaders: number; leaderScore: number }[]) =>
   counts.reduce<TikvState>(
     (picture, count, i) => withStore(picture, `tikv-${i}`, { pd: pdStore(String(i + 1), count) }),
@@ -25,13 +25,13 @@ const withCounts = (counts: readonly { leaders: number; leaderScore: number }[])
 
 describe('what is as it should be', () => {
   it('is nothing in a healthy cluster, after a crash, and while PD cannot be read', () => {
-    for (const picture of [healthy(), justKilled(), pdUnreadable()]) expect(expectationsOf(picture)).toEqual([]);
+    for (const picture of [healthy(), justKilled(), pdUnreadable()]) expect(listExpectations(picture)).toEqual([]);
   });
 
   it('is a member that was stopped by request, with its name', () => {
     const stopped = died({ stoppedByRequest: true, exitCode: 0, signal: null });
     const store = withStore(healthy(), 'tikv-2', { reach: REFUSED, witness: stopped });
-    expect(expectationsOf(store)).toEqual([
+    expect(listExpectations(store)).toEqual([
       { kind: 'planned-stop', target: 'tikv-2', reason: 'tikv-2 exited 0, stopped by request' },
     ]);
     expect(kinds(withPd(store, 'pd-0', { witness: stopped }))).toEqual(['planned-stop tikv-2', 'planned-stop pd-0']);
@@ -40,7 +40,7 @@ describe('what is as it should be', () => {
 
   it('is a PD that schedules nothing yet because its leader has just started; that excuses no member', () => {
     const young = (seconds: number) => withPd(healthy(), 'pd-1', { startedAt: fact(secondsAgo(seconds)) });
-    expect(expectationsOf(young(40))).toEqual([
+    expect(listExpectations(young(40))).toEqual([
       {
         kind: 'cold-start',
         target: null,
@@ -57,7 +57,7 @@ describe('what is as it should be', () => {
 
   it('are uneven counts whose scores are equal, and only those', () => {
     const weighted = [2, 14, 8, 8].map((leaders) => ({ leaders, leaderScore: 8 }));
-    expect(expectationsOf(withCounts(weighted))).toEqual([
+    expect(listExpectations(withCounts(weighted))).toEqual([
       {
         kind: 'even-by-score',
         target: null,
